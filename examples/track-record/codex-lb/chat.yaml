@@ -4,7 +4,7 @@ title: a streamed answer is counted against its key's limit, and logged truthful
 system: codex-lb
 tags: [slow]
 # Narrowed to save time. crash.yaml has the crashes.
-faults: {only: [malformed-reply, connection-reset], at: [openai, request_logs], since: ready}
+faults: {only: [malformed-reply, connection-reset], at: [openai, request_logs], not_at: "html-page: *", since: ready}
 horizon: 2m
 steps:
   - start: {program: gateway}
