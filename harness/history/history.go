@@ -174,6 +174,21 @@ func (h History) Calls(name string) []*Operation {
 	return calls
 }
 
+// Deliveries returns every attempt to deliver a webhook.
+func (h History) Deliveries() []*Operation {
+	return h.Where(func(op *Operation) bool { return op.Webhook != nil }).Operations
+}
+
+// Purchase returns the first accepted payment that a buyer makes, or nil if there is none.
+func (h History) Purchase() *Operation {
+	for _, op := range h.Operations {
+		if op.Call != nil && op.Call.ByBuyer && op.Call.Accepted {
+			return op
+		}
+	}
+	return nil
+}
+
 // Any reports whether an operation matches.
 func (h History) Any(match func(*Operation) bool) bool {
 	return slices.ContainsFunc(h.Operations, match)

@@ -25,6 +25,13 @@ func (c *Call) Money() (m Money) {
 	return m
 }
 
+// IsFree reports whether the JSON response has the amount 0, as that of a trial or of a checkout that only saves a card.
+func (c *Call) IsFree() bool {
+	var offer struct{ Amount *int }
+	err := json.Unmarshal([]byte(c.Reply), &offer)
+	return err == nil && offer.Amount != nil && *offer.Amount == 0
+}
+
 // String returns a string such as "49.00 EUR". It is empty for the zero value.
 func (m Money) String() string {
 	unit, err := currency.ParseISO(m.Currency)

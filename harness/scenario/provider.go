@@ -45,6 +45,9 @@ func (p Purpose) IsSafe() bool { return p == DoesRead || p == DoesToken || p == 
 // MayBeSpare reports whether a second such call is harmless, as it moves no money and reaches nobody.
 func (p Purpose) MayBeSpare() bool { return p == DoesOffer || p == DoesApprove || p == DoesCatalog }
 
+// TakesMoney reports whether the call charges an amount, or holds it for a later charge.
+func (p Purpose) TakesMoney() bool { return p == DoesCharge || p == DoesAuthorize }
+
 // IsPayment reports whether the call is a stage of a payment, and so has an amount.
 func (p Purpose) IsPayment() bool {
 	return slices.Contains([]Purpose{DoesOffer, DoesApprove, DoesAuthorize, DoesCharge, DoesCancel, DoesRefund}, p)

@@ -1,7 +1,6 @@
 package initialize
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"path/filepath"
@@ -32,12 +31,12 @@ func (s *session) checkPayments(job draft.Job) error {
 			s.noteUnusedEndpoint(h, service.Name, service.Value)
 		}
 	}
-	purchase := purchaseIn(h)
+	purchase := h.Purchase()
 	if purchase == nil || !isOwn(job, purchase) {
 		return nil
 	}
 	followsPurchase := func(op *history.Operation) bool { return op.ID > purchase.ID }
-	onlySavesCard := isFree(purchase) && purchase.Call.Subscription == nil // which needs no record
+	onlySavesCard := purchase.Call.IsFree() && purchase.Call.Subscription == nil // which needs no record
 	if !onlySavesCard && !slices.ContainsFunc(s.changesOf(job), followsPurchase) {
 		return project.NeedsInputf(
 			"the buyer pays, but your program changes nothing after that, although there was no fault.%s\n%s\n"+
@@ -56,7 +55,7 @@ func (s *session) ignoredPurchaseAdvice(h history.History, purchase *history.Ope
 	name, system := purchase.To, s.system.Loaded()
 	service, _ := yaml.Get(system.Services, name)
 	var events []string
-	for _, op := range deliveriesIn(h) {
+	for _, op := range h.Deliveries() {
 		event := fmt.Sprintf("%s (status %d)", op.Webhook.Type, op.Status)
 		hasArrived := op.Worker == service.DisplayName(name) && op.To != ""
 		if hasArrived && op.ID > purchase.ID && !slices.Contains(events, event) {
@@ -143,7 +142,7 @@ func (s *session) sharedEndpoint() string {
 // message provider that the job calls.
 func (s *session) noteUnusedEndpoint(h history.History, name string, service scenario.Service) {
 	needsName := service.SendsWebhooks() && service.Webhooks.URL.Value == "" && !service.TakesPayments()
-	if needsName && s.sharedEndpoint() != "" && len(h.Calls(name)) > 0 && len(deliveriesIn(h)) == 0 {
+	if needsName && s.sharedEndpoint() != "" && len(h.Calls(name)) > 0 && len(h.Deliveries()) == 0 {
 		s.notTested(fmt.Sprintf("%s's webhooks (--webhook %s=ADDRESS sends them)", service.DisplayName(name), name))
 	}
 }
@@ -225,8 +224,7 @@ func (s *session) noteUntestedPayment(h history.History, name string, service sc
 	for _, op := range h.Where((*history.Operation).HasChangedService).Calls(name) {
 		call, _ := yaml.Get(service.Calls, op.Call.Name)
 		offers = offers || call.Does == scenario.DoesOffer
-		takesMoney := call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
-		pays = pays || takesMoney || op.Call.Subscription != nil
+		pays = pays || call.Does.TakesMoney() || op.Call.Subscription != nil
 	}
 	sender := service.DisplayName(name)
 	hasWebhooks := h.Any(func(op *history.Operation) bool { return op.Webhook != nil && op.Worker == sender })
@@ -234,38 +232,17 @@ func (s *session) noteUntestedPayment(h history.History, name string, service sc
 	switch {
 	case (offers || pays) && needsAddress && len(s.system.Loaded().EndpointsOf(name)) == 0:
 		s.notTested(sender + "'s webhooks (--webhook localhost:PORT/PATH says where your program gets them)")
-	case offers && !pays && purchaseIn(h) == nil:
+	case offers && !pays && h.Purchase() == nil:
 		s.notTested("the buyer's payment (let the job open the payment page, or end with a response that has its URL)")
 	}
 }
 
 // undelivered returns the delivery attempts of the webhook events that never got a 2xx response.
 func undelivered(h history.History) []*history.Operation {
-	deliveries := deliveriesIn(h)
+	deliveries := h.Deliveries()
 	return items.Filter(deliveries, func(op *history.Operation) bool {
 		return !slices.ContainsFunc(deliveries, func(other *history.Operation) bool {
 			return other.Webhook.ID == op.Webhook.ID && scenario.IsSuccess(other.Status)
 		})
 	})
-}
-
-func deliveriesIn(h history.History) []*history.Operation {
-	return h.Where(func(op *history.Operation) bool { return op.Webhook != nil }).Operations
-}
-
-// purchaseIn returns the first accepted payment that a buyer makes in h, or nil.
-func purchaseIn(h history.History) *history.Operation {
-	for _, op := range h.Operations {
-		if op.Call != nil && op.Call.ByBuyer && op.Call.Accepted {
-			return op
-		}
-	}
-	return nil
-}
-
-// isFree reports whether a purchase costs nothing, as when the buyer only saves a card.
-func isFree(purchase *history.Operation) bool {
-	var offer struct{ Amount *int }
-	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
-	return err == nil && offer.Amount != nil && *offer.Amount == 0
 }

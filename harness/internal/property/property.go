@@ -414,3 +414,6 @@ func rowsOf(db *sqlite3.Conn, q Query) (result check.Table, _ error) {
 	}
 	return result, nil
 }
+
+// Literal returns a text as a string literal for a query.
+func Literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }

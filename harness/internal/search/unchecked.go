@@ -4,12 +4,12 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/entity"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
@@ -268,10 +268,10 @@ func checkOfWrite(e history.Effect, h history.History) string {
 	if count := len(rows.In(entity.AllIn(h))); count > 0 && (isNewRow || state != "") { // it shows in the final state
 		return fmt.Sprintf("{%s, count: {min: %d}}", subject, count)
 	}
-	title, condition := e.Action()+" of "+dataOf(e), fmt.Sprintf("name glob %s and action = '%s'", literal(dataOf(e)), e.Action())
+	title, condition := e.Action()+" of "+dataOf(e), fmt.Sprintf("name glob %s and action = '%s'", property.Literal(dataOf(e)), e.Action())
 	if column != "" {
 		title += "." + column
-		condition += fmt.Sprintf(" and new ->> %s is not old ->> %[1]s", literal(column))
+		condition += fmt.Sprintf(" and new ->> %s is not old ->> %[1]s", property.Literal(column))
 	}
 	alike := items.Filter(h.Effects, func(other history.Effect) bool {
 		changesColumn := column == "" || entity.StateOf(other.Before)[column] != entity.StateOf(other.After)[column]
@@ -280,6 +280,3 @@ func checkOfWrite(e history.Effect, h history.History) string {
 	query := fmt.Sprintf("select count(*) as made from changes where %s having made < %d", condition, max(1, len(alike)))
 	return fmt.Sprintf("{title: %q, of: select 1, never: %q}", title, query)
 }
-
-// literal returns a text as a literal of SQL.
-func literal(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }

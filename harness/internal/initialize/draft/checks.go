@@ -12,6 +12,7 @@ import (
 	"golang.org/x/text/currency"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/property"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
@@ -54,7 +55,7 @@ func (b bounds) violatedBy(column string) string {
 // alone.
 func (d *drafter) check(q quantity, b bounds, comment string) check {
 	c := check{Comment: comment}
-	ofTable := "from changes where name = " + literal(q.table)
+	ofTable := "from changes where name = " + property.Literal(q.table)
 	switch q.measure {
 	case calls:
 		var counts yaml.Map[any]
@@ -68,7 +69,7 @@ func (d *drafter) check(q quantity, b bounds, comment string) check {
 	case refs:
 		c.Title, c.Of = q.group+" reaches everyone", "calls"
 		c.Never = fmt.Sprintf("select count(distinct ref) as reached from calls where call = %s and effect having %s",
-			literal(q.group), b.violatedBy("reached"))
+			property.Literal(q.group), b.violatedBy("reached"))
 	case deleted, updated:
 		action := map[measure]string{deleted: "delete", updated: "update"}[q.measure]
 		c.Title, c.Of = fmt.Sprintf("%ss in %s", action, q.table), "changes"
@@ -76,13 +77,13 @@ func (d *drafter) check(q quantity, b bounds, comment string) check {
 	case amount:
 		c.Title, c.Of = fmt.Sprintf("change of %s.%s", q.table, q.column), "changes"
 		c.Never = fmt.Sprintf("select round(total(new ->> %[1]s - old ->> %[1]s), 4) as moved\n%s having %s",
-			literal(q.column), ofTable, bounds{rounded(b.min), rounded(b.max)}.violatedBy("moved"))
+			property.Literal(q.column), ofTable, bounds{rounded(b.min), rounded(b.max)}.violatedBy("moved"))
 	case days:
 		tolerance := dateTolerance.Hours() / 24
 		c.Title, c.Of = fmt.Sprintf("days by which %s.%s moves", q.table, q.column), "changes"
 		c.Never = fmt.Sprintf(
 			"select total(julianday(substr(new ->> %[1]s, 1, 10)) - julianday(substr(old ->> %[1]s, 1, 10))) as days\n%s having %s",
-			literal(q.column), ofTable, bounds{b.min - tolerance, b.max + tolerance}.violatedBy("days"))
+			property.Literal(q.column), ofTable, bounds{b.min - tolerance, b.max + tolerance}.violatedBy("days"))
 	}
 	switch {
 	case d.isRoutine(q):
@@ -171,7 +172,7 @@ func (d *drafter) noNeedlessRepeat(q quantity, value float64) check {
 	return check{
 		Title: q.group + " has no needless duplicate", Of: "calls",
 		Never: fmt.Sprintf("select count(*) as made from calls where call = %s and effect\n"+
-			"having made > %v + (select total(repeats) from fault)", literal(q.group), value),
+			"having made > %v + (select total(repeats) from fault)", property.Literal(q.group), value),
 		Comment: "it has no idempotency key, so some faults force a repeat", IsDisabled: d.isRoutine(q),
 	}
 }
@@ -194,10 +195,6 @@ func sendsMoney(op *history.Operation) bool {
 }
 
 var amountField = regexp.MustCompile(`amount|total|cents|price|value`)
-
-func takesMoney(call scenario.Call) bool {
-	return call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
-}
 
 // undone returns the enabled checks that none of some traces is left, which a run has after a mark. What precedes the
 // mark may have been done or not, except that no money has moved.

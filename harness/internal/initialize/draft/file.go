@@ -7,6 +7,7 @@ import (
 
 	plainyaml "go.yaml.in/yaml/v3"
 
+	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -184,14 +185,11 @@ func indent(spaces int, lines []string) (indented []string) {
 	return indented
 }
 
-// literal returns a text as a literal of SQL.
-func literal(value string) string { return "'" + strings.ReplaceAll(value, "'", "''") + "'" }
-
 // isOneOf returns the SQL condition that a column has one of some values.
 func isOneOf(column string, values []string) string {
 	var literals []string
 	for _, each := range values {
-		literals = append(literals, literal(each))
+		literals = append(literals, property.Literal(each))
 	}
 	if len(literals) == 1 {
 		return column + " = " + literals[0]

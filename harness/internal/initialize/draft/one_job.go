@@ -90,7 +90,7 @@ func (d *drafter) refusal(r *run) []check {
 func (d *drafter) firstPayment(r *run) *history.Operation {
 	for _, op := range r.work().Operations {
 		if op.Call != nil && op.Call.Accepted {
-			if call, _ := d.System.Call(scenario.CallName(op.To, op.Call.Name)); takesMoney(call) {
+			if call, _ := d.System.Call(scenario.CallName(op.To, op.Call.Name)); call.Does.TakesMoney() {
 				return op
 			}
 		}

@@ -22,7 +22,7 @@ func (d *drafter) charge() (last quantity) {
 	for _, e := range d.first.Effects {
 		q := quantity{measure: calls, group: e.Place + "." + e.Object}
 		call, _ := d.System.Call(q.group)
-		if e.Kind == history.CallEffect && takesMoney(call) && !d.isRoutine(q) && d.isOwnCall(d.first, d.first.prepared(), q) {
+		if e.Kind == history.CallEffect && call.Does.TakesMoney() && !d.isRoutine(q) && d.isOwnCall(d.first, d.first.prepared(), q) {
 			last = q
 		}
 	}

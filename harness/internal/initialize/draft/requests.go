@@ -8,6 +8,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/property"
 	"lostreply/harness/scenario"
 )
 
@@ -82,6 +83,6 @@ func clientIsTold(r *run, request *history.Operation) check {
 		Title: "the client is told", Of: "select 1",
 		Never: fmt.Sprintf("select total(outcome = 'acknowledged' and method = %s and path glob %s) as succeeded,"+
 			"\ntotal(outcome = 'refused') as told from requests, fault where sender = %s having succeeded >= %d or not told",
-			literal(request.Verb), literal(route(request)), literal(request.Worker), len(alike)),
+			property.Literal(request.Verb), property.Literal(route(request)), property.Literal(request.Worker), len(alike)),
 	}
 }

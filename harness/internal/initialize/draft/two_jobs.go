@@ -70,7 +70,7 @@ func (d *drafter) otherIsDone(r *run) (checks []check) {
 			continue // such as a balance, which depends on both jobs
 		}
 		b := atLeast(prepared.value(q) + ofSecond)
-		if call, _ := d.System.Call(q.group); q.measure == calls && takesMoney(call) {
+		if call, _ := d.System.Call(q.group); q.measure == calls && call.Does.TakesMoney() {
 			b.max = r.value(q)
 		}
 		if c := d.check(q, b, ""); !c.IsDisabled {

@@ -2,7 +2,6 @@ package plan
 
 import (
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -45,24 +44,9 @@ const webhookTime = 3 * time.Second
 // buyerTime is how long a slow buyer takes to pay. It counts toward the virtual day of the settle step.
 const buyerTime = 6 * time.Hour
 
-// deliveriesIn returns every webhook delivery attempt in h.
-func deliveriesIn(h history.History) []*history.Operation {
-	return h.Where(func(op *history.Operation) bool { return op.Webhook != nil }).Operations
-}
-
 // hasWebhooksFrom reports whether the service with this display name attempts any delivery in h.
 func hasWebhooksFrom(server string, h history.History) bool {
-	return slices.ContainsFunc(deliveriesIn(h), func(op *history.Operation) bool { return op.Worker == server })
-}
-
-// purchaseIn returns the first accepted payment that a buyer makes in h, or nil if there is none.
-func purchaseIn(h history.History) *history.Operation {
-	for _, op := range h.Operations {
-		if op.Call != nil && op.Call.ByBuyer && op.Call.Accepted {
-			return op
-		}
-	}
-	return nil
+	return slices.ContainsFunc(h.Deliveries(), func(op *history.Operation) bool { return op.Worker == server })
 }
 
 // deliveryOf returns the webhook delivery that caused op, or nil. That is the delivery that op's worker is handling
@@ -86,7 +70,7 @@ func deliveryOf(
 // purchasePoint returns the injection point at the buyer's first payment. ok is false if there is none.
 func (pl *Plan) purchasePoint() (p Point, ok bool) {
 	own := pl.afterPreparation()
-	op := purchaseIn(own)
+	op := own.Purchase()
 	if op == nil {
 		return p, false
 	}
@@ -117,7 +101,7 @@ func paysInShop(_ *Plan, p Point) bool { return p.Observed }
 
 func sendsWebhook(pl *Plan, p Point) bool {
 	isCaused := func(op *history.Operation) bool { return op.Webhook.Cause == p.ID }
-	return slices.ContainsFunc(deliveriesIn(pl.History), isCaused)
+	return slices.ContainsFunc(pl.History.Deliveries(), isCaused)
 }
 
 func hasSeveralWebhooks(_ *Plan, p Point) bool { return p.Params.Webhooks > 1 }
@@ -128,20 +112,13 @@ func getsDeclineWebhook(pl *Plan, p Point) bool {
 	service, _ := yaml.Get(pl.scenario.System.Services, p.To)
 	decline := cmp.Or(page.Decline, service.Decline, &scenario.Refusal{})
 	isReported := len(decline.Event) > 0 || len(decline.Creates.Entries) > 0
-	return isReported && sendsWebhook(pl, p) && !isFree(p.Operation)
-}
-
-// isFree reports whether a buyer's purchase charges no card, as in a trial or when it only stores the card.
-func isFree(purchase *history.Operation) bool {
-	var offer struct{ Amount *int }
-	err := json.Unmarshal([]byte(purchase.Call.Reply), &offer)
-	return err == nil && offer.Amount != nil && *offer.Amount == 0
+	return isReported && sendsWebhook(pl, p) && !p.Call.IsFree()
 }
 
 func isInWebhook(_ *Plan, p Point) bool { return p.InDelivery }
 
 func keepsBuyerWaiting(pl *Plan, p Point) bool {
-	page := purchaseIn(pl.afterPreparation())
+	page := pl.afterPreparation().Purchase()
 	if !p.InDelivery || page == nil {
 		return false
 	}
@@ -154,7 +131,7 @@ func keepsBuyerWaiting(pl *Plan, p Point) bool {
 // whichever arrives first. The webhook does so in the baseline, but the request makes the same write once the webhook
 // is delayed.
 func mayPrecedeWebhook(pl *Plan, p Point) bool {
-	deliveries := deliveriesIn(pl.afterPreparation())
+	deliveries := pl.afterPreparation().Deliveries()
 	if !p.InDelivery {
 		return p.InRequest && slices.ContainsFunc(deliveries, func(d *history.Operation) bool {
 			canBeDelayed := pl.stepOf(d.Request.Sequence) >= pl.begins
@@ -172,7 +149,7 @@ func withoutWebhooks(pl *Plan, p Point) Point {
 		p.IsMadeElsewhere = true
 		return p
 	}
-	deliveries := deliveriesIn(pl.afterPreparation())
+	deliveries := pl.afterPreparation().Deliveries()
 	for _, op := range pl.History.Of(p.WorkerID).Operations {
 		isServing := func(d *history.Operation) bool { return history.IsServing(op, d) }
 		if op.ID != p.ID && !op.Reply.Idle && slices.ContainsFunc(deliveries, isServing) {

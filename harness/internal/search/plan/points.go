@@ -491,7 +491,7 @@ func (pl *Plan) paymentPoints() (points []Point) {
 		p.window = whole
 		points = append(points, p)
 	}
-	for _, op := range deliveriesIn(pl.History) {
+	for _, op := range pl.History.Deliveries() {
 		at := pl.stepOf(op.Request.Sequence)
 		p := Point{Operation: op, PointKind: atWebhooks, window: pl.windowAt(at)}
 		early := pl.History.Steps[p.window.to].Time - op.Request.Time // before the fault would end

@@ -133,7 +133,7 @@ func (pl *Plan) exitsByItself(worker history.WorkerID) bool {
 func takesMoney(pl *Plan, p Point) bool {
 	call, _ := pl.scenario.System.Call(p.Event)
 	if call.IsBuiltIn || call.Does != "" {
-		return call.Does == scenario.DoesCharge || call.Does == scenario.DoesAuthorize
+		return call.Does.TakesMoney()
 	}
 	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool {
 		return e.Kind == history.CallEffect && e.Place+"."+e.Object == p.Event && pl.hasAmount(e)

@@ -74,7 +74,7 @@ func (pl *Plan) eventOf(op *history.Operation) string {
 // relate fills in each point's provenance, and what its worker does before and after it. It also records which requests
 // cause changes. The points must be in the order of their replies. reads has the reads that the workload causes.
 func (pl *Plan) relate(points []*Point, reads []*history.Operation) {
-	deliveries := deliveriesIn(pl.History)
+	deliveries := pl.History.Deliveries()
 	for i, p := range points {
 		if p.isStartUp() {
 			continue

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 )
@@ -35,7 +36,7 @@ func (w *Workload) ResponseChecks() (checks []*step.Check) {
 			if labels[titleOf(send)] == nil {
 				sends = append(sends, send)
 			}
-			labels[titleOf(send)] = append(labels[titleOf(send)], "'"+strings.ReplaceAll(send.Label, "'", "''")+"'")
+			labels[titleOf(send)] = append(labels[titleOf(send)], property.Literal(send.Label))
 		}
 	}
 	for _, send := range sends {
