@@ -54,7 +54,7 @@ func (s *Service) change(cause int, do func()) (started *history.Subscription) {
 	defer s.processing.Unlock()
 	s.mutex.Lock()
 	s.account.Advance(s.gate.Date())
-	s.sendEvents(0, s.withholdsActs)
+	s.sendEvents(0, false)
 	s.mutex.Unlock()
 	s.recordBills()
 
@@ -62,7 +62,7 @@ func (s *Service) change(cause int, do func()) (started *history.Subscription) {
 
 	s.mutex.Lock()
 	defer s.mutex.Unlock()
-	s.sendEvents(cause, cause == 0 && s.withholdsActs)
+	s.sendEvents(cause, false)
 	s.awaitDue()
 	return s.startedSubscription()
 }

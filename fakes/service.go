@@ -84,8 +84,6 @@ type Service struct {
 
 	sent, withheld []webhook
 	isWithholding  bool
-	withholdsActs  bool // only the events that no call has caused
-	withholdsFrom  time.Time
 	lastDue        time.Time   // of the first attempts
 	unanswered     map[int]int // pending first deliveries, by causing operation
 

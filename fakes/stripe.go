@@ -120,28 +120,18 @@ func (s *Service) recordBill(bill stripe.Bill) {
 	s.addEffect(op.ID, call)
 }
 
-// withholdWindow is the final part of an Act whose webhooks can be withheld. It covers the end of a billing period and
-// its invoice. Earlier events are days older, so they can't be reordered with these.
-const withholdWindow = 2 * time.Hour
-
 // Act triggers something on Stripe's side, such as a subscription renewal. It calls pass to advance the clock by the
-// time that this takes. If withhold is true, the final webhooks are queued until SendWebhooks. It returns an error if
-// pass fails or a precondition is missing, such as a subscription to renew.
-func (s *Service) Act(act stripe.Act, withhold bool, pass func(time.Duration) error) (err error) {
+// time that this takes. It returns an error if pass fails or a precondition is missing, such as a subscription to renew.
+func (s *Service) Act(act stripe.Act, pass func(time.Duration) error) (err error) {
 	var until time.Time
 	s.change(0, func() {
 		s.mutex.Lock()
 		defer s.mutex.Unlock()
-		s.withholdsActs = withhold
 		until, err = s.stripe.Begin(s.gate.Date(), act)
-		s.withholdsFrom = until.Add(-withholdWindow)
 	})
 	if length := until.Sub(s.gate.Date()); err == nil && length > 0 {
 		err = pass(length.Round(time.Second))
 	}
 	s.change(0, func() {}) // the billing timer may not have fired yet
-	s.mutex.Lock()
-	defer s.mutex.Unlock()
-	s.withholdsActs, s.withholdsFrom = false, time.Time{}
 	return err
 }

@@ -53,14 +53,14 @@ type webhook struct {
 	made            time.Time
 }
 
-// sendEvents sends each new event to each subscribed endpoint. If withhold is true, events created at or after
-// withholdsFrom are queued until SendWebhooks. The caller holds the mutex.
+// sendEvents sends each new event to each subscribed endpoint. If withhold is true, they are queued until
+// SendWebhooks. The caller holds the mutex.
 func (s *Service) sendEvents(cause int, withhold bool) {
 	for _, event := range s.account.Events() {
 		for _, each := range s.endpointsFor(event) {
 			each.Webhook = history.Webhook{ID: event.ID, Type: event.Type, Cause: cause}
 			each.message = event.Message(each.version)
-			if s.isWithholding || withhold && !event.Created.Before(s.withholdsFrom) {
+			if s.isWithholding || withhold {
 				s.withheld = append(s.withheld, each)
 			} else {
 				s.send(each, eventDelay)

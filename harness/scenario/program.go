@@ -138,14 +138,13 @@ func (a Argument) text(value yaml.Value) (string, error) {
 }
 
 // Arguments returns the values of a program's arguments, and their names in the order in which the program lists them.
-// Arguments without a value are omitted.
 func (p *Program) Arguments(given yaml.Map[yaml.Value]) (names []string, values map[string]string) {
 	values = map[string]string{}
 	for _, argument := range p.Args.Entries {
 		value, present := yaml.Get(given, argument.Name)
 		if !present {
 			if argument.Value.Default == nil {
-				continue
+				continue // validateArgs has reported it
 			}
 			value = *argument.Value.Default
 		}
@@ -176,8 +175,7 @@ func (p *Program) validateArgs(problems *problemList, at yaml.Position, program 
 	}
 	for _, entry := range p.Args.Entries {
 		_, present := yaml.Get(given, entry.Name)
-		needed := entry.Value.Default == nil && !entry.Value.Optional
-		if !present && needed && !misspelt[entry.Name] {
+		if !present && entry.Value.Default == nil && !misspelt[entry.Name] {
 			problems.addf(at, "missing argument %q of program %s (%s)", entry.Name, program, entry.Value.Type)
 		}
 	}

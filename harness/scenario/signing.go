@@ -19,7 +19,9 @@ type SigningRules struct {
 	Key       string           `key:"key" enum:"text,base64,hex" doc:"How the secret encodes the key. With base64, a prefix such as whsec_ is dropped. Default: text."`
 	Encoding  string           `key:"encoding" enum:"hex,base64" doc:"How the signature is written. Default: hex."`
 	Headers   yaml.Map[string] `key:"headers" doc:"Templates of the headers, such as {X-Signature: \"${signature}\"}."`
-	Separator string           `key:"separator" doc:"Joins the signatures if several variables match the secret. Default: only the first one signs."`
+	// Separator joins the signatures if several variables match the secret. If it is empty, only the first one signs. Only the
+	// well-known schemes set it.
+	Separator string
 }
 
 // KeyOf returns the HMAC key that a secret encodes.

@@ -117,10 +117,9 @@ type Build struct {
 
 // Argument is an argument of a program. A file gives its type, or a mapping.
 type Argument struct {
-	At       yaml.Position `key:"-"`
-	Type     string        `key:"type,required" enum:"boolean,duration,integer,string" doc:"The argument's type."`
-	Optional bool          `key:"optional" doc:"It may be left out."`
-	Default  *yaml.Value   `key:"default" doc:"Its value when it is left out."`
+	At      yaml.Position `key:"-"`
+	Type    string        `key:"type,required" enum:"boolean,duration,integer,string" doc:"The argument's type."`
+	Default *yaml.Value   `key:"default" doc:"Its value when it is left out."`
 }
 
 // Ready says when a started worker is ready. Exactly one field is set.

@@ -10,9 +10,7 @@ import (
 // workersOf returns the names of the programs to start: all that need no argument, except setups, sidecars and
 // clients.
 func workersOf(system *scenario.System) (names []string) {
-	isRequired := func(each yaml.Entry[scenario.Argument]) bool {
-		return each.Value.Default == nil && !each.Value.Optional
-	}
+	isRequired := func(each yaml.Entry[scenario.Argument]) bool { return each.Value.Default == nil }
 	for _, each := range system.Programs.Entries {
 		isHelper := each.Value.Sidecar || each.Value.Resends != nil || slices.Contains(system.SetupPrograms(), each.Name)
 		if !isHelper && !slices.ContainsFunc(each.Value.Args.Entries, isRequired) {

@@ -64,8 +64,8 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 		switch action := side.Action.(type) {
 		case nil, *Submit: // reported elsewhere
 		case *Send:
-			if action.As.Value != "" || action.For.Value != "" || action.Times > 1 {
-				p.Problemf(side.At, "a side is one request, and waits for its reply: leave out as, for and times")
+			if action.As.Value != "" || action.Times > 1 {
+				p.Problemf(side.At, "a side is one request, and waits for its reply: leave out as and times")
 			}
 		case *Run:
 			if len(action.As) > 1 {

@@ -23,10 +23,12 @@ type Outage struct {
 	Of  yaml.Text     `key:"of,required" doc:"A service, one of its calls, a database, redis, or a broker."`
 	For time.Duration `key:"for,required" min:"1" doc:"How long the outage lasts."`
 	// Rejects ends the outage early after that many rejected requests, unless it is 0. Only a search sets it.
-	Rejects     int
-	ReadOnly    bool `key:"read_only" doc:"The store refuses only writes, as after a failover."`
-	Unreachable bool `key:"unreachable" doc:"Break each connection to the service, instead of responding with 503."`
-	Silent      bool `key:"silent" doc:"The service neither handles a call nor responds, and keeps the connection open."`
+	Rejects  int
+	ReadOnly bool `key:"read_only" doc:"The store refuses only writes, as after a failover."`
+	// Unreachable breaks each connection to a service, instead of responding with 503. Only a search sets it.
+	Unreachable bool
+	// Silent keeps each call to a service open, and neither handles it nor responds. Only a search sets it.
+	Silent bool
 
 	kind *scenario.StoreKind // nil for a service
 }
@@ -69,8 +71,6 @@ func (s *Outage) Plan(p *scenario.Plan) {
 	switch {
 	case s.kind == nil && !isService && s.Of.Value != "":
 		p.Problemf(s.Of.At, "%s", yaml.Unknown("service or store", s.Of.Value, names))
-	case s.Silent && (s.kind != nil || s.Unreachable):
-		p.Problemf(s.At, "only a service that can be reached can be silent: leave silent out")
 	case isService && s.ReadOnly:
 		p.Problemf(s.At, "only a store can be read-only: leave read_only out")
 	case s.kind != nil && s.ReadOnly && s.kind.ReadOnly == "":

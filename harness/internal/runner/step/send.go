@@ -48,8 +48,10 @@ type Send struct {
 	Session string           `key:"session" doc:"The requests of one session share their cookies. Default: one for all."`
 	Retry   *bool            `key:"retry" doc:"With false, it is not retried after a fault, as by a browser. Default: true."`
 	Label   string           `key:"label" doc:"The value of the column label in the tables requests and attempts."`
-	For     yaml.Text        `key:"for" most:"later" doc:"Send the request on behalf of this client, ahead of time. If it succeeds, the client's own request later gets this response. The step does not wait."`
-	As      yaml.Text        `key:"as" most:"later" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
+	As      yaml.Text        `key:"as" doc:"The request's name. The step does not wait for the reply; wait: {reply: NAME} does."`
+	// For is a client on whose behalf the request is sent, ahead of time. If it succeeds, the client's own request later gets
+	// this response. The step does not wait. Only a search sets it.
+	For yaml.Text
 
 	method   string
 	target   *url.URL
@@ -129,9 +131,7 @@ func (s *Send) Plan(p *scenario.Plan) {
 		return
 	}
 	p.LiveWorker(s.To)
-	if planClient(p, s.For); s.Times > 1 || len(s.Status)+len(s.Replies)+len(s.Capture.Entries) > 0 {
-		p.Problemf(s.At, "worker %s gets the reply: leave times, status, replies and capture out", s.For.Value)
-	}
+	planClient(p, s.For)
 }
 
 // readFile reads the body before anything starts.

@@ -16,9 +16,8 @@ import (
 // applies to the oldest active subscription, or to the last payment. If the action takes time, the clock jumps. The
 // step does not wait for the webhooks.
 type Stripe struct {
-	At       yaml.Position `key:"-"`
-	Action   string        `key:"do,required" enum:"end-period,fail-renewal,pay-retry,fail-retries,cancel,refund" doc:"end-period: the period or the trial ends, and the subscription renews unless it is cancelled; fail-renewal: the same, but the card is declined; pay-retry: the next attempt is paid; fail-retries: all attempts fail, and it ends; cancel: the customer cancels it in the portal, for the end of the period; refund: the payment is refunded in the dashboard."`
-	Withhold bool          `key:"withhold" doc:"Withhold the webhooks from the last two hours of this step, until a webhooks step sends them."`
+	At     yaml.Position `key:"-"`
+	Action string        `key:"do,required" enum:"end-period,fail-renewal,pay-retry,fail-retries,cancel,refund" doc:"end-period: the period or the trial ends, and the subscription renews unless it is cancelled; fail-renewal: the same, but the card is declined; pay-retry: the next attempt is paid; fail-retries: all attempts fail, and it ends; cancel: the customer cancels it in the portal, for the end of the period; refund: the payment is refunded in the dashboard."`
 }
 
 // Traits returns the step's properties.
@@ -43,7 +42,7 @@ func (s *Stripe) Plan(p *scenario.Plan) {
 
 // Do performs the action at the fake.
 func (s *Stripe) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	err := fx.Service(scenario.StripeName).Act(stripe.Act(s.Action), s.Withhold, func(length time.Duration) error {
+	err := fx.Service(scenario.StripeName).Act(stripe.Act(s.Action), func(length time.Duration) error {
 		if fx.Time.IsReal() {
 			return errors.New("it needs the virtual clock")
 		}
