@@ -20,12 +20,13 @@ const (
 	MalformedReply = "malformed-reply"
 	StoreError     = "store-error"
 	StoreOutage    = "store-outage"
-	StoreRestart   = "store-restart"
+	BrokerRestart  = "broker-restart"
 
 	LostReply        = "lost-reply"
 	NoReply          = "no-reply"
 	ConnectionReset  = "connection-reset"
 	ClientDisconnect = "client-disconnect"
+	IdleDisconnect   = "idle-disconnect"
 
 	Delay      = "delay"
 	SlowJob    = "slow-job"
@@ -44,19 +45,19 @@ const (
 
 // The kinds that change what the correct outcome is. They have no family, so a scenario must name them.
 const (
-	PermanentError     = "permanent-error"
-	ErrorAfterSuccess  = "error-after-success"
-	RetriesRunOut      = "retries-run-out"
-	PoisonJob          = "poison-job"
-	AbandonedFlow      = "abandoned-flow"
-	OvertakingWebhook  = "overtaking-webhook"
-	RedisDataLoss      = "redis-data-loss"
-	ReplicaLag         = "replica-lag"
-	DeclinedPayment    = "declined-payment"
-	BuyerNeverReturns  = "buyer-never-returns"
-	LatePayment        = "late-payment"
-	SecondCard         = "second-card"
-	SubscriptionChange = "subscription-change"
+	PermanentError       = "permanent-error"
+	StuckIdempotencyKey  = "stuck-idempotency-key"
+	RetriesRunOut        = "retries-run-out"
+	PoisonJob            = "poison-job"
+	AbandonedFlow        = "abandoned-flow"
+	WebhookDuringRequest = "webhook-during-request"
+	RedisDataLoss        = "redis-data-loss"
+	ReplicaLag           = "replica-lag"
+	DeclinedPayment      = "declined-payment"
+	BuyerNeverReturns    = "buyer-never-returns"
+	LatePayment          = "late-payment"
+	SecondCard           = "second-card"
+	SubscriptionChange   = "subscription-change"
 )
 
 // Kind is a group of rows of the fault table that users select by one name.
@@ -93,12 +94,13 @@ var Table = []Kind{
 	{"errors", MalformedReply, LosesOnce, "The reply is an HTML page, or a stream without its last events"},
 	{"errors", StoreError, LosesOnce, "One statement fails, as at a deadlock or a lock timeout"},
 	{"errors", StoreOutage, RefusesWrites, "A store is down, or read-only, for 5 minutes"},
-	{"errors", StoreRestart, LosesLater, "A store closes its idle connections, or a broker loses what is not durable"},
+	{"errors", BrokerRestart, LosesLater, "A broker restarts, and loses the queues and messages that are not durable"},
 
 	{"network", LostReply, LosesOnce, "A call or a commit succeeds, but the program gets a reset or HTTP 504"},
 	{"network", NoReply, LosesOnce, "A call succeeds, but its connection stays open and silent"},
 	{"network", ConnectionReset, LosesOnce, "The connection breaks before a call or a commit arrives"},
 	{"network", ClientDisconnect, LosesLater, "The client of a request disconnects, or times out"},
+	{"network", IdleDisconnect, LosesLater, "A store closes its idle connections"},
 
 	{"delays", Delay, LosesNothing, "A call, a write or the webhooks are late, and then succeed"},
 	{"delays", SlowJob, LosesOnce, "A job outlasts its lease while its process keeps running, and a second worker gets it"},
@@ -115,11 +117,11 @@ var Table = []Kind{
 	{"races", OutOfOrder, LosesNothing, "Webhooks or messages arrive in the wrong order"},
 
 	{"", PermanentError, LosesNothing, "A service rejects a call for good, with HTTP 400 or SMTP 554"},
-	{"", ErrorAfterSuccess, LosesOnce, "A call succeeds, but its idempotency key gets HTTP 500 for good"},
+	{"", StuckIdempotencyKey, LosesOnce, "A call succeeds, but its idempotency key gets HTTP 500 for good"},
 	{"", RetriesRunOut, LosesLater, "A call fails or gets no reply for four hours"},
 	{"", PoisonJob, LosesNothing, "Each worker that attempts one job crashes"},
 	{"", AbandonedFlow, LosesNothing, "The client stops between two of its requests"},
-	{"", OvertakingWebhook, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
+	{"", WebhookDuringRequest, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
 	{"", RedisDataLoss, LosesLater, "Redis loses its keys"},
 	{"", ReplicaLag, LosesNothing, "Reads at a replica are stale for 30 s"},
 	{"", DeclinedPayment, LosesNothing, "The card is declined, or the buyer does not pay"},
@@ -136,13 +138,13 @@ var renamed = map[string]string{
 	"html-reply": MalformedReply, "truncated-stream": MalformedReply,
 	"deadlock": StoreError, "lock-timeout": StoreError, "read-fails": StoreError,
 	"outage": StoreOutage, "read-only": StoreOutage,
-	"idle-closed": StoreRestart, "broker-restart": StoreRestart,
+	"idle-closed": IdleDisconnect,
 	"error-after": LostReply, "service-outage": LostReply, "timeout": NoReply, "slow-callee": ClientDisconnect,
 	"hang": Delay, "hold": Delay, "slow-connect": Delay, "late-webhook": Delay,
 	"slow": SlowJob, "slow-request": LockExpiry, "rebalance": Pause,
 	"redelivered": Duplicate, "overlap": WebhookRace, "sender-slow": LateCommit, "reordered": OutOfOrder,
-	"refused": PermanentError, "stored-error": ErrorAfterSuccess, "poison": PoisonJob, "abandoned": AbandonedFlow,
-	"early-webhook": OvertakingWebhook,
+	"refused": PermanentError, "stored-error": StuckIdempotencyKey, "poison": PoisonJob, "abandoned": AbandonedFlow,
+	"early-webhook": WebhookDuringRequest,
 	"keys-lost":     RedisDataLoss, "declined": DeclinedPayment, "no-return": BuyerNeverReturns, "stripe": SubscriptionChange,
 }
 

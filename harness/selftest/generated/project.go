@@ -31,7 +31,7 @@ const (
 	bothOrders  = "concurrently: [{" + firstOrder + "}, {" + secondOrder + "}]"
 
 	// chargeFaults are all the kinds that a program which charges a saved card must survive.
-	chargeFaults = "[transient, declined-payment, permanent-error, error-after-success]"
+	chargeFaults = "[transient, declined-payment, permanent-error, stuck-idempotency-key]"
 )
 
 // oneOrder returns the search that gives a single order every fault.

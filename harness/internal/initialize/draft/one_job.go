@@ -21,7 +21,7 @@ func (d *drafter) oneJob() (*file, string) {
 		checks: noRequestFails(r),
 	}
 	if d.reportsEventTwice(r, f.steps) {
-		f.faults.Only = names(faultkind.Transient, faultkind.OvertakingWebhook)
+		f.faults.Only = names(faultkind.Transient, faultkind.WebhookDuringRequest)
 	}
 	f.routine = d.routineData()
 	duplicates := d.duplicates()

@@ -75,7 +75,7 @@ var reference = regexp.MustCompile(`[A-Za-z][\w-]{3,}\d[\w-]*`)
 // callback and the provider do: both have the same reference, and the request creates no row that the webhook may need.
 func (d *drafter) reportsEventTwice(r *run, steps []scenario.Step) bool {
 	sendsWebhook := r.Any(func(op *history.Operation) bool { return op.Sent != nil && op.Sent.IsEvent })
-	return sendsWebhook && slices.ContainsFunc(d.faultsIn(r, steps, faultkind.OvertakingWebhook), func(f plan.Planned) bool {
+	return sendsWebhook && slices.ContainsFunc(d.faultsIn(r, steps, faultkind.WebhookDuringRequest), func(f plan.Planned) bool {
 		request := f.ClientRequest
 		isInWebhook := func(word string) bool { return strings.Contains(request.Next.Sent.Body, word) }
 		createsRow := func(e history.Effect) bool {

@@ -10,7 +10,7 @@ import (
 	"lostreply/harness/internal/search/plan"
 )
 
-const refusedKind, idleKind = faultkind.PermanentError, faultkind.StoreRestart
+const refusedKind, idleKind = faultkind.PermanentError, faultkind.IdleDisconnect
 
 const secondJobAdvice = "Let the setup create what the job needs when ${n} is 2, such as a second user or enough stock, " +
 	"and run init again"

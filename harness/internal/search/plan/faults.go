@@ -231,7 +231,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "drops a webhook for an order that does not exist yet",
 	},
 	{
-		FaultID: "next-webhook-before-commit", Kind: faultkind.OvertakingWebhook,
+		FaultID: "next-webhook-before-commit", Kind: faultkind.WebhookDuringRequest,
 		At: atWrite, needs: both(isFollowedByWebhook, canMoveNextRequest), adjust: movesNextRequest,
 		Phase: request, meanwhile: during(nextWebhook), end: released,
 		Description: "next webhook delivered before the commit",
@@ -252,7 +252,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "checks for a duplicate without a lock",
 	},
 	{
-		FaultID: "stored-error", Kind: faultkind.ErrorAfterSuccess,
+		FaultID: "stored-error", Kind: faultkind.StuckIdempotencyKey,
 		At: atCall, needs: keepsErrors,
 		Phase: reply, end: errorIsKept,
 		Description: "HTTP 500 although the call succeeded, replayed for the same key",
@@ -287,7 +287,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "exits without awaiting the call",
 	},
 	{
-		FaultID: "broker-restart", Kind: faultkind.StoreRestart,
+		FaultID: "broker-restart", Kind: faultkind.BrokerRestart,
 		At: atWrite, needs: mayBeForgotten,
 		Phase: request, meanwhile: during(brokerRestarts), end: severed,
 		Description: "broker restart before the message is delivered",
@@ -413,14 +413,14 @@ var Faults = completed([]Fault{
 		TypicalBug:  "marks unfinished work as cancelled",
 	},
 	{
-		FaultID: "idle-connections-close", Kind: faultkind.StoreRestart,
+		FaultID: "idle-connections-close", Kind: faultkind.IdleDisconnect,
 		At:          atInput,
 		end:         connectionsClose,
 		Description: "idle connections close, as after a restart of the store",
 		TypicalBug:  "misses a notification while it reconnects",
 	},
 	{
-		FaultID: "idle-connections-close-early", Kind: faultkind.StoreRestart,
+		FaultID: "idle-connections-close-early", Kind: faultkind.IdleDisconnect,
 		At:          atInput,
 		end:         connectionsCloseEarly,
 		Description: "idle connections close a minute earlier",

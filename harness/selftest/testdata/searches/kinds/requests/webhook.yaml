@@ -1,7 +1,7 @@
 scenario: webhook
 title: a top-up is credited once, although both the buyer and a webhook report it
 system: requests
-faults: overtaking-webhook
+faults: webhook-during-request
 horizon: 10m
 steps:
   - start: {program: ledger}

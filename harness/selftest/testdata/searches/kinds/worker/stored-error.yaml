@@ -1,7 +1,7 @@
 scenario: stored-error
 title: a charge whose key keeps its error is not repeated, and goes to review
 system: worker
-faults: error-after-success
+faults: stuck-idempotency-key
 horizon: 30m
 steps:
   - sql: {run: "insert into orders (id) values ('ann')"}
