@@ -143,6 +143,8 @@ func tableOfFaults() string {
 		quick := "no"
 		if f.QuickAt&f.At == f.At {
 			quick = "yes"
+		} else if f.IsQuickInJob {
+			quick = "in a background job"
 		} else if f.QuickAt&f.At != 0 {
 			quick = "not at a " + (f.At &^ f.QuickAt).String()
 		}

@@ -16,6 +16,8 @@ type Fault struct {
 	At   PointKind
 	// QuickAt has the kinds of points at which a quick search injects the fault.
 	QuickAt PointKind
+	// IsQuickInJob makes the fault quick in a background job, where no client would see an error and retry.
+	IsQuickInJob bool
 	// needs selects the points at which the fault is possible. Nil selects every point of the kinds in At.
 	needs predicate
 	// adjust completes a point with what the fault's steps need. It may be nil.

@@ -371,14 +371,14 @@ var Faults = completed([]Fault{
 		TypicalBug:  "repeats the write",
 	},
 	{
-		FaultID: "process-pause", Kind: faultkind.Pause,
+		FaultID: "process-pause", Kind: faultkind.Pause, QuickAt: atCall,
 		At: atCall | atWrite, needs: mayFreeze, adjust: withTakeover,
 		Phase: reply, end: frozen,
 		Description: "process pause until the lease expires",
 		TypicalBug:  "continues a job that it no longer owns",
 	},
 	{
-		FaultID: "pause-after-call", Kind: faultkind.Pause,
+		FaultID: "pause-after-call", Kind: faultkind.Pause, QuickAt: everywhere,
 		At: anyCall, needs: mayFreezeAtCall, adjust: withTakeover,
 		Phase: reply, end: frozen,
 		Description: "process pause at the reply, until the lease expires",
@@ -679,7 +679,7 @@ var Faults = completed([]Fault{
 		TypicalBug:  "drops the job, or never reconnects",
 	},
 	{
-		FaultID: "failed-read", Kind: faultkind.StoreError,
+		FaultID: "failed-read", Kind: faultkind.StoreError, IsQuickInJob: true,
 		At:    atStoreRead,
 		Phase: request, end: readFails,
 		Description: "read error",

@@ -245,8 +245,7 @@ func (p Planned) LongHold(h history.History) LongHold {
 
 // holdsJobForRival reports whether p holds a claimed background job for another worker, and is not meant to expire its lease.
 func (p Planned) holdsJobForRival() bool {
-	isClaimedJob := p.Past.HasClaimed && !p.isAwaited()
-	return isClaimedJob && p.rival == sameWork && !p.passesTime
+	return p.isInClaimedJob() && p.rival == sameWork && !p.passesTime
 }
 
 // NeedsSecondWorker reports whether every fault of a kind needs a second instance of a worker.

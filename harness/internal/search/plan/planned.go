@@ -62,6 +62,14 @@ func (p Planned) Name() string {
 // IsQuick reports whether a quick search injects the fault: see markQuick.
 func (p Planned) IsQuick() bool { return p.isQuick }
 
+// isQuickRow reports whether the fault table makes the fault quick at its point.
+func (p Planned) isQuickRow() bool {
+	if p.IsQuickInJob {
+		return p.isInClaimedJob()
+	}
+	return p.QuickAt&p.PointKind != 0
+}
+
 // markQuick marks the faults of the quick rows. A kind that the scenario names, alone or by its family, is quick as a whole if
 // it has none of those, as it would get no run, or if `transient` has selected it already.
 func (pl *Plan) markQuick(all []Planned) {
@@ -71,7 +79,7 @@ func (pl *Plan) markQuick(all []Planned) {
 		if p.changesSchema && p.FaultID != crashAfterCommit {
 			continue // a program may run hundreds of them at each start
 		}
-		if p.QuickAt&p.PointKind != 0 {
+		if p.isQuickRow() {
 			all[i].isQuick = true
 			hasQuickFault[p.Kind] = true
 		}

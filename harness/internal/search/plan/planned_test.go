@@ -213,6 +213,21 @@ func TestASchemaChangeGetsOneQuickCrashAndComesLast(t *testing.T) {
 	}
 }
 
+func TestAJobGetsAQuickPauseAndQuickReadErrorsAfterItsClaim(t *testing.T) {
+	faults := planOf(t, "", startsFirst, 0, func(w *worker) {
+		w.Select("settings")
+		sets("taken")(w)
+		w.Select("customers")
+		w.Call("pay.charge", "", nil)
+		sets("done")(w)
+	}).Faults()
+	got := names(faults, func(p Planned) bool { return p.IsQuick() && (p.Kind == "pause" || p.Kind == "store-error") })
+	slices.Sort(got)
+	if want := []string{"failed-read at select customers", "pause-after-call at POST /charge"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 	pl := planOf(t, "", startsFirst, 0, sets("done"))
 	for kinds, want := range map[string]string{

@@ -200,6 +200,9 @@ func (p Point) isCalled() bool { return p.Origin != p.Worker }
 // isAwaited reports whether a client, a webhook sender or another program is waiting for a response at p.
 func (p Point) isAwaited() bool { return p.isServed() || p.isCalled() }
 
+// isInClaimedJob reports whether p is in background work, after a write that may have claimed it.
+func (p Point) isInClaimedJob() bool { return p.Past.HasClaimed && !p.isAwaited() }
+
 // isCall reports whether p is a call that may have a side effect at a service or at another program.
 func (p Point) isCall() bool { return p.PointKind&(atCall|atBatch|atPeer) != 0 }
 

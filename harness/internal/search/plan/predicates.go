@@ -68,7 +68,7 @@ func mayFreezeAtCall(pl *Plan, p Point) bool { return followsClaim(pl, p) && !ma
 // mayFollowCheck selects the points after a claim before which a worker may have checked its lease: a write that begins
 // a transaction or is one, and a call after a read.
 func mayFollowCheck(_ *Plan, p Point) bool {
-	if !p.Past.HasClaimed || p.isAwaited() {
+	if !p.isInClaimedJob() {
 		return false
 	}
 	if p.isCall() {
