@@ -3,8 +3,9 @@ title: each accepted order is charged once, and counted once
 system: river-shop
 faults:
   since: backlog
-  not_at: [river_leader, river_queue, "*index*"] # leader election, heartbeats and the nightly reindexing
+  not_at: [river_leader, river_queue] # leader election and heartbeats
 horizon: 3h # River rescues the job of a crashed worker after an hour
+clock: {start: 2027-01-12T12:00:00Z} # River reindexes at midnight, which would count as a long job, and slow each run down
 steps:
   - start: {program: web}
   - send: {to: web, post: /reports, json: {id: 1}}
