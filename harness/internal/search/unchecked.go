@@ -268,7 +268,8 @@ func checkOfWrite(e history.Effect, h history.History) string {
 	if count := len(rows.In(entity.AllIn(h))); count > 0 && (isNewRow || state != "") { // it shows in the final state
 		return fmt.Sprintf("{%s, count: {min: %d}}", subject, count)
 	}
-	title, condition := e.Action()+" of "+dataOf(e), fmt.Sprintf("name glob %s and action = '%s'", property.Literal(dataOf(e)), e.Action())
+	title := e.Action() + " of " + dataOf(e)
+	condition := fmt.Sprintf("name glob %s and action = '%s'", property.Literal(dataOf(e)), e.Action())
 	if column != "" {
 		title += "." + column
 		condition += fmt.Sprintf(" and new ->> %s is not old ->> %[1]s", property.Literal(column))

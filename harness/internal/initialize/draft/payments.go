@@ -22,7 +22,8 @@ func (d *drafter) charge() (last quantity) {
 	for _, e := range d.first.Effects {
 		q := quantity{measure: calls, group: e.Place + "." + e.Object}
 		call, _ := d.System.Call(q.group)
-		if e.Kind == history.CallEffect && call.Does.TakesMoney() && !d.isRoutine(q) && d.isOwnCall(d.first, d.first.prepared(), q) {
+		isCharge := e.Kind == history.CallEffect && call.Does.TakesMoney()
+		if isCharge && !d.isRoutine(q) && d.isOwnCall(d.first, d.first.prepared(), q) {
 			last = q
 		}
 	}
