@@ -19,7 +19,7 @@ archives:
     files: [LICENSE, "*.md", run.sh, Dockerfile, docs]
 nfpms:
   - formats: [deb, rpm]
-    description: Deterministic fault injection: finds work that is lost or duplicated after a crash or a lost reply
+    description: "Deterministic fault injection: finds work that is lost or duplicated after a crash or a lost reply"
     maintainer: The lostreply authors
     license: Apache-2.0
     bindir: /usr # the binary's name has the rest

@@ -14,6 +14,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // home matches a path in a home directory.
@@ -39,6 +41,14 @@ func TestNoMachineSpecificPaths(t *testing.T) {
 	})
 	if err != nil {
 		t.Fatal(err)
+	}
+}
+
+// Only a release reads this file, so an edit of its prose could break it unnoticed.
+func TestTheReleaseConfigurationIsValidYAML(t *testing.T) {
+	var configuration map[string]any
+	if err := yaml.Unmarshal([]byte(read(t, ".goreleaser.yaml")), &configuration); err != nil {
+		t.Errorf(".goreleaser.yaml: %v", err)
 	}
 }
 
