@@ -190,6 +190,10 @@ func (e *evidenceRun) addResult(r report.Result) {
 
 // syncSummary writes or compares SUMMARY.md.
 func (e *evidenceRun) syncSummary() {
+	if e.skipped > 0 {
+		fmt.Printf("skip %s: it lists all scenarios, and some were skipped\n", summaryFile)
+		return
+	}
 	if e.command.Write && len(e.failing)+len(e.errs) > 0 {
 		fmt.Printf("%s was not updated: some scenarios did not pass\n", summaryFile)
 		return
