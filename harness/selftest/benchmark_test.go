@@ -222,10 +222,10 @@ func (r benchResult) faults(outcome string) (faults []string) {
 	draft := ""
 	for line := range strings.Lines(r.output) {
 		switch words := strings.Fields(line); {
-		case len(words) < 3:
+		case len(words) < 4:
 		case words[0] == "CASE":
 			draft = words[1]
-		case words[0] == "fault" && words[2] == outcome:
+		case words[0] == "fault" && words[3] == outcome: // after the ID and the duration
 			faults = append(faults, draft+" "+words[1])
 		}
 	}
@@ -339,7 +339,7 @@ func TestBenchmarkIsValid(t *testing.T) {
 func TestBenchmarkMarks(t *testing.T) {
 	const (
 		pair   = "init: a\nis: broken\nfixed: FIXED=1\n"
-		broken = "CASE job :: title\n  fault 1a failed  killed\n  fault 2b passed  hold\n"
+		broken = "CASE job :: title\n  fault 1a 0.1s failed killed\n  fault 2b 0.1s passed hold\n"
 	)
 	for _, c := range []struct {
 		keys   string
@@ -353,9 +353,9 @@ func TestBenchmarkMarks(t *testing.T) {
 		{"", 3, "", "skip: not measured yet: wrong because run has exit status 3"},
 		{"measured\nmiss fixed: why", 1, "", "skip: a known miss: why"},
 		{"measured\nmiss fixed: why", 0, "", "fail: this known miss is now right"},
-		{"measured\nalso: other", 1, "CASE job :: title\n  fault 1a passed  killed", "right"},
+		{"measured\nalso: other", 1, "CASE job :: title\n  fault 1a 0.1s passed killed", "right"},
 		{"measured\nalso: other", 1, broken, "fail: the fixed program passes no fault"},
-		{"measured\nalso: other", 1, "CASE race :: title\n  fault 1a passed  killed", "fail: the fixed program passes"},
+		{"measured\nalso: other", 1, "CASE race :: title\n  fault 1a 0.1s passed killed", "fail: the fixed program passes"},
 		{"measured\nalso: other", 0, "", "fail: run has exit status 0, want 1"},
 		{"miss: why", 0, "", "need `measured`"},
 		{"is: correct", 0, "", "line 4: an unknown, repeated or empty key"},
