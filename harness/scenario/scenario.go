@@ -67,6 +67,8 @@ type Scenario struct {
 	IsRunOfSearch bool `key:"-"`
 	// FactColumns has the columns that each fact has had in a search's run without a fault, if a `never` has read it.
 	FactColumns map[string][]string `key:"-"`
+	// ServerPorts has the localhost ports on which the programs have listened in a search's run without a fault.
+	ServerPorts []uint16 `key:"-"`
 	// MaxWait overrides the default of WaitLimit. Only `init` sets it.
 	MaxWait time.Duration `key:"-"`
 	// System is the system that the scenario is for.

@@ -44,8 +44,9 @@ type search struct {
 	planned   map[*Trial]plan.Planned
 	// planningRuns has the runs of compensationFaults that have not passed, by the ID of their fault.
 	planningRuns map[string]judgedRun
-	// factColumns is from the run without a fault: see scenario.Scenario.FactColumns.
+	// factColumns and serverPorts are from the run without a fault: see those fields of scenario.Scenario.
 	factColumns map[string][]string
+	serverPorts []uint16
 	// failedTurn is the place, in the order of runs, of a fault that has failed: see runInTurn.
 	failedTurn atomic.Int64
 	// lacksPlan is true if a run that the plan depends on was cancelled.
@@ -259,7 +260,8 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	x.baseline = x.runOnce(looking, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
 		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
-			x.secrets, x.factColumns = x.secrets.WithPasswords(fx.Passwords()...), fx.FactColumns
+			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
+			x.factColumns, x.serverPorts = fx.FactColumns, fx.ServerPorts()
 			return nil
 		},
 	}))
@@ -287,7 +289,8 @@ func (x *search) concealed(entries []report.Entry) []report.Entry {
 func (x *search) scenarioOf(steps []scenario.Step) *scenario.Scenario {
 	s := x.scenario.WithSteps(steps, x.expectations())
 	s.Clock.Start, s.Deadline = x.start, max(s.StepTimeout(), minDeadline)
-	s.IsRunOfSearch, s.FactColumns = true, x.factColumns
+	s.IsRunOfSearch = true
+	s.FactColumns, s.ServerPorts = x.factColumns, x.serverPorts
 	return s
 }
 

@@ -1,0 +1,2 @@
+create table migrations (version int primary key);
+create table notes (name text primary key);
