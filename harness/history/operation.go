@@ -232,6 +232,17 @@ func (op *Operation) Mentions(name string) bool {
 	return op.Object == name || mayMention && slices.Contains(op.names(), name)
 }
 
+// Keys returns Item and the keys in Edits. Redis's EXEC has only the latter.
+func (op *Operation) Keys() (keys []string) {
+	if op.Item != "" {
+		keys = append(keys, op.Item)
+	}
+	for _, edit := range op.Edits {
+		keys = append(keys, edit.Object)
+	}
+	return keys
+}
+
 // names returns the names and keywords in the text of a request.
 func (op *Operation) names() []string {
 	text, _ := op.Request.Content()

@@ -93,7 +93,7 @@ func (d *drafter) changesDataOf(other *drafter) bool {
 			return false
 		}
 		return used.Any(func(its *history.Operation) bool {
-			isShared := slices.ContainsFunc(op.Writes, its.Mentions) || op.Item != "" && its.Item == op.Item
+			isShared := slices.ContainsFunc(op.Writes, its.Mentions) || slices.Contains(op.Keys(), its.Item)
 			return its.To == op.To && isShared && (op.Verb != "insert" || its.Verb != "insert") && !isRoutine[its.Shape()]
 		})
 	})

@@ -1,7 +1,6 @@
 package plan
 
 import (
-	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -218,7 +217,10 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 		if !op.UsesServer() || !isOfSide(pl.stepOf(beginOf(op)), index) {
 			continue
 		}
-		names := append(slices.Clone(op.Writes), cmp.Or(op.Item, mainCommandOf(op).Object))
+		names := slices.Concat(op.Writes, op.Keys())
+		if op.Item == "" {
+			names = append(names, mainCommandOf(op).Object)
+		}
 		if op.Kind == history.ServiceCall {
 			names = []string{op.To}
 		}
