@@ -22,6 +22,7 @@ edits:
       new: p.settings.say("QUEUED msg=%s delivery=%s", held.ID, deliveryID)
 fails:
   - {scenario: SEARCH, check: ledger}
+  - {scenario: SEARCH-all, check: ledger}
   - {scenario: O3, check: unsent after the kill}
   - {scenario: O2-kill, check: unsent}
   - {scenario: O2-kill, check: deliveries}

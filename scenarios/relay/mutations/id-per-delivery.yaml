@@ -10,6 +10,7 @@ edit:
       RETURNING id || '.' || deliveries, tenant, body
 fails:
   - {scenario: SEARCH, check: sink effects}
+  - {scenario: SEARCH-all, check: sink effects}
   - {scenario: R7, check: sink effects}
   - {scenario: LOST, check: sink effects}
   - {scenario: OVERTAKEN, check: sink effects}

@@ -9,6 +9,7 @@ edit:
     new: 'due_at = CASE WHEN $1::float8 < 0 THEN due_at END'
 fails:
   - {scenario: SEARCH, check: acked}
+  - {scenario: SEARCH-all, check: acked}
   - {scenario: LOST, check: acked}
   - {scenario: DOWN, check: acked}
   - {scenario: R7, check: acked}

@@ -9,6 +9,7 @@ edit:
     new: takeACKs(ctx, c.database, []string{item.id})
 fails:
   - {scenario: SEARCH, check: acked only after an ACK}
+  - {scenario: SEARCH-all, check: acked only after an ACK}
   - {scenario: R3, check: unacked_by_tenant}
   - {scenario: R3, check: probe ended}
 also: [STRAY]
