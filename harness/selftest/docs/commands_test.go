@@ -242,11 +242,11 @@ func TestExitStatuses(t *testing.T) {
 	}
 }
 
-// actionlint lints a GitHub workflow.
+// actionlint lints a GitHub workflow. It is not a tool in go.mod, because it needs an older YAML parser than compose-go.
 func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "tool", "actionlint", "-no-color",
-		"-shellcheck=", "-pyflakes=", "-")
+	cmd := exec.CommandContext(t.Context(), "go", "run", "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12",
+		"-no-color", "-shellcheck=", "-pyflakes=", "-")
 	cmd.Dir, cmd.Stdin = moduleRoot(t), strings.NewReader(workflow)
 	out, err := cmd.CombinedOutput()
 	return string(out), err == nil

@@ -136,7 +136,7 @@ func TestOneBuildCarriesSeveralMutations(t *testing.T) {
 func TestSettingsDecideWhatIsBuilt(t *testing.T) {
 	root, cache := t.TempDir(), t.TempDir()
 	for name, text := range map[string]string{
-		"go.mod":  "module teller\n\ngo 1.26\n",
+		"go.mod":  "module teller\n\ngo 1.27\n",
 		"main.go": "package main\n\nimport \"fmt\"\n\nfunc main() { fmt.Println(word) }\n",
 		"with.go": "//go:build cgo\n\npackage main\n\nconst word = \"with C\"\n",
 		"sans.go": "//go:build !cgo\n\npackage main\n\nconst word = \"without C\"\n",
