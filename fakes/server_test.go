@@ -187,7 +187,7 @@ func goroutinesOfFakes() string {
 	all := make([]byte, 1<<20)
 	all = all[:runtime.Stack(all, true)]
 	var serving []string
-	for _, goroutine := range strings.Split(string(all), "\n\n") {
+	for goroutine := range strings.SplitSeq(string(all), "\n\n") {
 		if strings.Contains(goroutine, "net/http.(*conn).serve") ||
 			strings.Contains(goroutine, "lostreply/fakes.") {
 			serving = append(serving, goroutine)

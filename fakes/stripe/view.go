@@ -203,7 +203,7 @@ func shaped(value any, version string) any {
 			if version >= each.version {
 				absent = each.removed
 			}
-			for _, name := range strings.Fields(absent) {
+			for name := range strings.FieldsSeq(absent) {
 				if each.kind == value.kind() && !slices.Contains(value.texts(keptFields), name) {
 					delete(fields, name)
 				}

@@ -23,7 +23,7 @@ func TestChanges(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			got := check.Changes(strings.Fields(c.old), strings.Fields(c.new))
 			var want []string
-			for _, line := range strings.Split(c.want, "/") {
+			for line := range strings.SplitSeq(c.want, "/") {
 				if line == "…" {
 					line = "  …"
 				}

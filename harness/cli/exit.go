@@ -38,8 +38,7 @@ func reportError(err error) int {
 	if err == nil {
 		return exitPassed
 	}
-	var code status
-	if errors.As(err, &code) {
+	if code, ok := errors.AsType[status](err); ok {
 		return int(code)
 	}
 	printError(err)

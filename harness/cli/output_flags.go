@@ -96,8 +96,7 @@ func ensureWritable(flag, dir string) error {
 		return usageError{fmt.Errorf("%s %s: can't create the directory: %w; name another", flag, dir, err)}
 	}
 	probe, err := os.CreateTemp(dir, ".lostreply-*")
-	var pathErr *os.PathError
-	if errors.As(err, &pathErr) {
+	if pathErr, ok := errors.AsType[*os.PathError](err); ok {
 		err = pathErr.Err // without the name of the temporary file
 	}
 	if err != nil {

@@ -47,8 +47,8 @@ func filled(text string) history.History {
 				*date = time.Unix(1, 0).UTC()
 				return
 			}
-			for i := range v.NumField() {
-				fill(v.Field(i))
+			for _, field := range v.Fields() {
+				fill(field)
 			}
 		default:
 			switch v.Type() {
@@ -128,7 +128,7 @@ func TestFinalConcealsAllButNames(t *testing.T) {
 	}
 	search("", plain)
 	want := map[string]bool{}
-	for _, key := range strings.Fields(`worker program ending expected kind to names name does done place
+	for key := range strings.FieldsSeq(`worker program ending expected kind to names name does done place
 		fault outcome refusal error_code key_header handling event_id type stream`) {
 		want[key] = true
 	}

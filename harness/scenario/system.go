@@ -424,7 +424,7 @@ func validateFact(s *System, problems *problemList, noun string, entry yaml.Entr
 		return "text"
 	})
 	statements := 0
-	for _, statement := range strings.Split(code, ";") {
+	for statement := range strings.SplitSeq(code, ";") {
 		if strings.TrimSpace(statement) != "" {
 			statements++
 		}

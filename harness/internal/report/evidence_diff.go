@@ -33,7 +33,7 @@ func evidenceLines(evidence []byte) []string {
 	for line := range strings.Lines(string(evidence)) {
 		line = strings.TrimSpace(line)
 		if worker, events, found := strings.Cut(line, ": "); found && strings.HasPrefix(line, "events ") {
-			for _, event := range strings.Split(events, ", ") {
+			for event := range strings.SplitSeq(events, ", ") {
 				lines = append(lines, worker+": "+event)
 			}
 		} else {

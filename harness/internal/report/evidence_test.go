@@ -14,7 +14,7 @@ import (
 // request of a COMMIT that has nothing to save. A step has held the event with the address in held.
 func evidenceOf(events string, stillRunning bool, held string) string {
 	gate, open := fault.New(fault.NewBreakpointSet()), map[string][]*history.Operation{}
-	for _, event := range strings.Fields(events) {
+	for event := range strings.FieldsSeq(events) {
 		name, suffix := event[:len(event)-1], event[len(event)-1]
 		if suffix == '?' || suffix == '-' {
 			op, _, _ := gate.Admit(history.Operation{
@@ -46,7 +46,7 @@ const (
 // Evidence must not depend on the number of empty polls, or on what the poller was doing when it was killed.
 func TestEvidenceIgnoresEmptyPolls(t *testing.T) {
 	events := emptyPoll + job
-	for _, next := range strings.Fields(strings.Repeat(emptyPoll, 3)) {
+	for next := range strings.FieldsSeq(strings.Repeat(emptyPoll, 3)) {
 		for _, stillRunning := range []bool{true, false} {
 			if got := evidenceOf(events, stillRunning, "w1.1 commit#1 reply"); got != taken {
 				t.Errorf("%s: got %q", events, got)

@@ -252,15 +252,12 @@ func lastLines(workers []history.Worker, events []history.Event) []string {
 
 // splitPosition splits FILE:LINE. The line is 0 if there is none.
 func splitPosition(at string) (file string, line int) {
-	colon := strings.LastIndexByte(at, ':')
-	if colon < 0 {
-		return at, 0
-	}
-	line, err := strconv.Atoi(at[colon+1:])
+	file, number, _ := strings.CutLast(at, ":")
+	line, err := strconv.Atoi(number)
 	if err != nil {
 		return at, 0
 	}
-	return at[:colon], line
+	return file, line
 }
 
 // earlierEvents lists the last of the events before an entry. Each worker has its own line, because the order of events

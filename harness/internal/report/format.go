@@ -200,7 +200,7 @@ func (c Rerun) command(name string, flags []string, r Result) string {
 // testPattern returns the -run pattern that matches only this test. It has a part for each level of subtests.
 func testPattern(name string) string {
 	var levels []string
-	for _, level := range strings.Split(name, "/") {
+	for level := range strings.SplitSeq(name, "/") {
 		levels = append(levels, "^"+regexp.QuoteMeta(level)+"$")
 	}
 	return strings.Join(levels, "/")

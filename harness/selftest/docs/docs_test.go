@@ -191,7 +191,7 @@ func anchors(text string) map[string]bool {
 func withoutBlocks(text string) string {
 	var kept []string
 	inside := false
-	for _, line := range strings.Split(text, "\n") {
+	for line := range strings.SplitSeq(text, "\n") {
 		if strings.HasPrefix(strings.TrimSpace(line), "```") {
 			inside = !inside
 		} else if !inside {
@@ -246,7 +246,7 @@ var (
 // Each false green must name a test that exists.
 func TestFalseGreensAreProved(t *testing.T) {
 	const page = "docs/internals/FALSE-GREENS.md"
-	for _, row := range strings.Split(read(t, page), "\n") {
+	for row := range strings.SplitSeq(read(t, page), "\n") {
 		if !strings.HasPrefix(row, "- ") && !strings.HasPrefix(row, "| ") || strings.HasSuffix(row, "| test |") {
 			continue
 		}
@@ -263,7 +263,7 @@ func TestFalseGreensAreProved(t *testing.T) {
 		}
 		for _, named := range scripts {
 			archive := read(t, filepath.Join("harness", "selftest", "testdata", named[1]))
-			for _, scenario := range strings.Split(named[2], ", ") {
+			for scenario := range strings.SplitSeq(named[2], ", ") {
 				if named[2] != "" && !strings.Contains(archive, "\n-- "+scenario+".yaml --\n") {
 					t.Errorf("%s: %s, which is to prove %q, has no %s.yaml", page, named[1], row, scenario)
 				}

@@ -205,8 +205,8 @@ func (r *reference) steps(kinds []yaml.Kind) string {
 		if table != "" {
 			fmt.Fprintf(&text, "\n%s\n", table)
 		}
-		for i := range body.NumField() {
-			if r.leftOut[body.Field(i).Type] {
+		for field := range body.Fields() {
+			if r.leftOut[field.Type] {
 				text.WriteString("\nAnd a [subject](#subject) and a [comparison](#comparison).\n")
 				break
 			}
@@ -231,8 +231,7 @@ func (r *reference) table(t reflect.Type) string {
 func (r *reference) rows(t reflect.Type) (rows, groups []string) {
 	exclusive := map[string][]string{}
 	var order []string
-	for i := range t.NumField() {
-		field := t.Field(i)
+	for field := range t.Fields() {
 		tag, tagged := field.Tag.Lookup("key")
 		if field.Anonymous && !tagged && !r.leftOut[field.Type] {
 			inner, more := r.rows(field.Type)

@@ -114,8 +114,7 @@ const noPeers = 10005
 
 // passes reports whether an error is temporary, as during an election.
 func passes(err error) bool {
-	var refused *broker.APIError
-	if errors.As(err, &refused) {
+	if refused, ok := errors.AsType[*broker.APIError](err); ok {
 		return refused.Code == http.StatusServiceUnavailable || refused.ErrorCode == noPeers
 	}
 	return errors.Is(err, errLeaderless) || errors.Is(err, errUnknown) ||

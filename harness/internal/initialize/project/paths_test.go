@@ -33,7 +33,7 @@ func TestRunsShowTheIDsInPaths(t *testing.T) {
 			h := history.History{Start: time.Date(2024, 1, day, 0, 0, 0, 0, time.UTC)}
 			h.Operations = append(h.Operations,
 				&history.Operation{Kind: history.Query, Reply: history.Message{Text: row.read}})
-			for _, path := range strings.Fields(paths) {
+			for path := range strings.FieldsSeq(paths) {
 				request := history.Command{Verb: "POST", Object: path}
 				s.addCall("shop", request)
 				h.Operations = append(h.Operations,

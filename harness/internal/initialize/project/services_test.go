@@ -30,7 +30,7 @@ func TestEachHostHasItsOwnService(t *testing.T) {
 func TestEachPathHasItsOwnCall(t *testing.T) {
 	t.Parallel()
 	s := &System{secrets: secret.Of(nil)}
-	for _, path := range strings.Fields("/v1/payment_intents /v1/shipping_labels /v2/shipping_labels /v1/a/7 /v1/a/8") {
+	for path := range strings.FieldsSeq("/v1/payment_intents /v1/shipping_labels /v2/shipping_labels /v1/a/7 /v1/a/8") {
 		s.addCall("shop", history.Command{Verb: "POST", Object: path})
 	}
 	service, _ := yaml.Get(s.described.Services, "shop")

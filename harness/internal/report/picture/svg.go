@@ -327,7 +327,7 @@ func wrappedSpans(width int, spans ...span) (lines [][]span) {
 // wrapped breaks a label into lines at its spaces, and within a word that is longer than a line.
 func wrapped(text string, width int, class string) []string {
 	var words, lines []string
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		for part := range slices.Chunk([]rune(word), max(int(float64(width)/letterWidth(class)), 1)) {
 			words = append(words, string(part))
 		}

@@ -121,8 +121,8 @@ func shortLocation(l history.Location) string {
 	const longest = 40
 	text := l.String()
 	for _, installed := range []string{"site-packages/", "dist-packages/", "node_modules/", "gems/"} {
-		if at := strings.LastIndex(text, installed); at >= 0 {
-			text = text[at+len(installed):]
+		if _, inside, found := strings.CutLast(text, installed); found {
+			text = inside
 		}
 	}
 	parts := strings.Split(text, "/")

@@ -180,7 +180,7 @@ func TestALongStoryKeepsTheLastCheckedCall(t *testing.T) {
 		worker := b.Start("worker")
 		if first := worker.Insert("feeds", 1, fields{"state": "new"}); hasFault {
 			b.Inject("blackhole", first)
-			for _, table := range strings.Fields("a b c d e f g h i j") {
+			for table := range strings.FieldsSeq("a b c d e f g h i j") {
 				worker.Insert(table, 1, fields{"state": "new"})
 			}
 		}
@@ -323,7 +323,7 @@ func TestAnUncaughtExceptionIsShownHoweverLongTheStoryIs(t *testing.T) {
 			worker := b.Start("worker")
 			if write := worker.Insert("jobs", 1, fields{"status": "doing"}); hasFault {
 				b.Inject("blackhole", write)
-				for _, name := range strings.Fields("a b c d e f g h i j k l m n o p q r s t") {
+				for name := range strings.FieldsSeq("a b c d e f g h i j k l m n o p q r s t") {
 					worker.Insert(name, 1, fields{"status": "new"})
 					worker.Insert("log_"+name, 1, fields{"text": "new"})
 				}

@@ -189,8 +189,7 @@ func (shared *Shared) WhySkipped(ctx context.Context, s *scenario.Scenario) (str
 	for _, name := range s.ProgramsUsed() {
 		program, _ := yaml.Get(s.System.Programs, name)
 		err := shared.provideRequirements(ctx, s, &program, Placeholders{})
-		var unmet build.Unmet
-		if errors.As(err, &unmet) {
+		if unmet, ok := errors.AsType[build.Unmet](err); ok {
 			return fmt.Sprintf("program %s: %s", name, unmet.Reason), nil
 		}
 		if err != nil {

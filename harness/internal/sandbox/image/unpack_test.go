@@ -14,7 +14,7 @@ import (
 func layerOf(t *testing.T, entries string) *bytes.Buffer {
 	var layer bytes.Buffer
 	archive := tar.NewWriter(&layer)
-	for _, entry := range strings.Fields(entries) {
+	for entry := range strings.FieldsSeq(entries) {
 		header := tar.Header{Name: entry}
 		if name, target, found := strings.Cut(entry, "->"); found {
 			header = tar.Header{Name: name, Typeflag: tar.TypeSymlink, Linkname: target}

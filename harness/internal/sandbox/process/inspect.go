@@ -79,7 +79,7 @@ func OwnPID(pid int) int {
 	text, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", pid))
 	_, ids, _ := strings.Cut(string(text), "\nNSpid:")
 	ids, _, _ = strings.Cut(ids, "\n")
-	for _, id := range strings.Fields(ids) {
+	for id := range strings.FieldsSeq(ids) {
 		pid, _ = strconv.Atoi(id)
 	}
 	return pid

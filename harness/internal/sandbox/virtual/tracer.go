@@ -456,7 +456,7 @@ func readProc(format string, arguments ...any) string {
 func field(text, name string) (number int) {
 	_, line, _ := strings.Cut(text, "\n"+name+":")
 	line, _, _ = strings.Cut(line, "\n")
-	for _, word := range strings.Fields(line) {
+	for word := range strings.FieldsSeq(line) {
 		_, _ = fmt.Sscan(word, &number)
 	}
 	return number

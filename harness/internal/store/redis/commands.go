@@ -45,7 +45,7 @@ var commandKinds = indexByCommand(map[commandKind]string{
 func indexByCommand(lists map[commandKind]string) map[string]commandKind {
 	all := map[string]commandKind{}
 	for kind, list := range lists {
-		for _, name := range strings.Fields(list) {
+		for name := range strings.FieldsSeq(list) {
 			all[name] = kind
 		}
 	}

@@ -47,7 +47,7 @@ func open(path string, now func() time.Time) (*conn, error) {
 		_, configErr := c.Config(usual, true) // texts in double quotes
 		err = errors.Join(err, configErr)
 	}
-	for _, name := range strings.Fields("date time datetime julianday unixepoch strftime timediff " +
+	for name := range strings.FieldsSeq("date time datetime julianday unixepoch strftime timediff " +
 		"current_date current_time current_timestamp") {
 		err = errors.Join(err, c.CreateFunction(name, -1, sqlite3.INNOCUOUS|sqlite3.DETERMINISTIC,
 			func(result sqlite3.Context, arguments ...sqlite3.Value) {

@@ -276,7 +276,7 @@ var columnListWords = wordsOf("into as with recursive")
 
 func wordsOf(text string) map[string]bool {
 	words := map[string]bool{}
-	for _, word := range strings.Fields(text) {
+	for word := range strings.FieldsSeq(text) {
 		words[word] = true
 	}
 	return words

@@ -101,16 +101,14 @@ func TestConcurrentInstallsFetchOnce(t *testing.T) {
 	var folders [at]string
 	var all sync.WaitGroup
 	for i := range at {
-		all.Add(1)
-		go func() {
-			defer all.Done()
+		all.Go(func() {
 			var err error
 			installer := build.Installer{CacheDir: cache} // simulates separate processes
 			folders[i], err = installer.Install(context.Background(), map[string]string{"tiny": "1.0.0"})
 			if err != nil {
 				t.Error(err)
 			}
-		}()
+		})
 	}
 	all.Wait()
 	for _, folder := range folders {

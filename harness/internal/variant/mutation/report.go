@@ -47,7 +47,7 @@ func seconds(d time.Duration) string { return fmt.Sprintf("took %.1fs", d.Second
 func indented(reasons []string) string {
 	var text strings.Builder
 	for _, reason := range reasons {
-		for _, line := range strings.Split(strings.TrimSpace(reason), "\n") {
+		for line := range strings.SplitSeq(strings.TrimSpace(reason), "\n") {
 			text.WriteString("              " + line + "\n")
 		}
 	}

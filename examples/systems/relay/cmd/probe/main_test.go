@@ -20,7 +20,7 @@ func TestTheProbeSharesNoCodeWithTheRelay(t *testing.T) {
 	if err != nil {
 		t.Fatalf("%v\n%s", err, output)
 	}
-	for _, imported := range strings.Fields(string(output)) {
+	for imported := range strings.FieldsSeq(string(output)) {
 		if strings.HasPrefix(imported, "lostreply/") && imported != "lostreply/examples/systems/relay/cmd/probe" {
 			t.Errorf("the probe is built from %s", imported)
 		}

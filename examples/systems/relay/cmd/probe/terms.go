@@ -89,7 +89,7 @@ func readPairs(file string, into map[string]string) error {
 
 func entries(all map[string]string, key string) ([]string, error) {
 	var list []string
-	for _, entry := range strings.Split(all[key], ",") {
+	for entry := range strings.SplitSeq(all[key], ",") {
 		if entry = strings.TrimSpace(entry); entry != "" {
 			list = append(list, entry)
 		}

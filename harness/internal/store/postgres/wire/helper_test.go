@@ -210,8 +210,7 @@ func result[T any](t testing.TB, b *bench, from <-chan T) T {
 
 // sqlState is the SQLSTATE of an error, or "" if it has none.
 func sqlState(err error) string {
-	var failure *pgconn.PgError
-	if errors.As(err, &failure) {
+	if failure, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return failure.Code
 	}
 	return ""

@@ -44,7 +44,7 @@ func (r raw) say(t *testing.T, messages ...pgproto3.FrontendMessage) {
 func (r raw) hears(t *testing.T, expected string) {
 	t.Helper()
 	heard := ""
-	for range strings.Fields(expected) {
+	for range strings.FieldsSeq(expected) {
 		message, err := r.Receive()
 		if err != nil {
 			t.Fatalf("after %q: %v; the events were\n%s", heard, err, r.events())
