@@ -1,5 +1,5 @@
 # lostreply with PostgreSQL and Redis. The context is a folder with the binary: run.sh and the release each make one.
-# BASE is any image of Debian or Ubuntu. Take one that has your worker's language, such as node:22.
+# BASE is any image of Debian or Ubuntu. Take one that has your worker's language, such as node:26.
 ARG BASE=debian:bookworm-slim
 FROM $BASE
 USER root

@@ -49,7 +49,7 @@ if [ -n "${LOSTREPLY_IMAGE:-}" ]; then
   image=lostreply:$(printf %s "$LOSTREPLY_IMAGE" | tr -c 'A-Za-z0-9_.' -)
   "$engine" image inspect "$image" >/dev/null 2>&1 || echo "run.sh: adding PostgreSQL and Redis to $LOSTREPLY_IMAGE" >&2
   "$engine" build --quiet --tag "$image" --build-arg "BASE=$LOSTREPLY_IMAGE" --file "$here/Dockerfile" "$context" >/dev/null ||
-    fail "the image does not build, see above; LOSTREPLY_IMAGE must name an image of Debian or Ubuntu, such as node:22"
+    fail "the image does not build, see above; LOSTREPLY_IMAGE must name an image of Debian or Ubuntu, such as node:26"
   if [ -n "${composed:-}" ]; then # lostreply gets the images from the engine. Built ones are named after the folder.
     socket=$("$engine" info --format '{{.Host.RemoteSocket.Path}}' 2>/dev/null) || socket=/var/run/docker.sock # only podman tells
     [ "$(uname)" = Linux ] && [ ! -S "${socket#unix://}" ] || options+=(--volume "${socket#unix://}:/var/run/docker.sock")
@@ -70,7 +70,7 @@ if [ "$(uname)" != Linux ]; then
     again="$again $word"
   done
   fail "lostreply needs Linux, so it must run in a container. Name an image that has your worker's language:
-  LOSTREPLY_IMAGE=node:22 $again"
+  LOSTREPLY_IMAGE=node:26 $again"
 fi
 binary=${LOSTREPLY_BIN:-$here/bin/lostreply}
 case $binary in /*) ;; *) binary=$PWD/$binary ;; esac

@@ -32,6 +32,12 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
         with: {go-version-file: go.mod}
+      - uses: actions/setup-node@v4
+        with: {node-version: 26}
+      - uses: actions/setup-python@v5
+        with: {python-version: "3.15"}
+      - uses: actions/setup-java@v4
+        with: {distribution: temurin, java-version: 25}
       # PostgreSQL binaries, initdb's output and npm packages.
       - uses: actions/cache@v4
         with:

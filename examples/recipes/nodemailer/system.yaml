@@ -2,4 +2,4 @@ system: nodemailer
 services: {smtp: {}}
 programs:
   receipt: {command: [node, receipt.js]}
-install: {npm: {nodemailer: 10.6.7}}
+install: {npm: {nodemailer: 11.4.4}}

@@ -1,7 +1,7 @@
 system: rabbitmq
 title: amqplib, with RabbitMQ
 rabbitmq: {}
-install: {npm: {amqplib: 2.4.4}}
+install: {npm: {amqplib: 2.4.6}}
 programs:
   publish: {command: [node, publish.js]}
 facts:

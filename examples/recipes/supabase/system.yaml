@@ -4,8 +4,7 @@ databases: {main: {setup: [migrate], superuser: true}}
 programs:
   migrate: {command: [node, supabase-api.mjs, migrate]}
   supabase: {command: [node, supabase-api.mjs], sidecar: true, host: "*.supabase.co:443"}
-  # supabase-js needs a WebSocket class, which Node.js 20 has only with this flag.
-  web: {command: [node, --experimental-websocket, server.mjs], ready: {port: 3000}}
+  web: {command: [node, server.mjs], ready: {port: 3000}}
 facts:
   payments: {sql: select id from payments order by id}
   balance: {sql: select credits from accounts}

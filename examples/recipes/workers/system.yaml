@@ -13,7 +13,7 @@ programs:
     args: {lease: {type: integer, default: 30}} # seconds
   node:
     needs: {commands: [node]}
-    install: {npm: {pg: 8.16.3}}
+    install: {npm: {pg: 8.23.1}}
     command: [node, node-worker/worker.js, "${args.lease}"]
     args: {lease: {type: integer, default: 30}}
   python:

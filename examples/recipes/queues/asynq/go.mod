@@ -1,6 +1,6 @@
 module asynq
 
-go 1.26
+go 1.27.0
 
 require github.com/hibiken/asynq v0.26.0
 

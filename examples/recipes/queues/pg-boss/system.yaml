@@ -1,7 +1,7 @@
 system: pg-boss-defaults
 title: pg-boss, a job queue in PostgreSQL for Node.js
 needs: {commands: [node]}
-install: {npm: {pg-boss: 12.35.0}}
+install: {npm: {pg-boss: 12.45.0}}
 databases: {main: {setup: [add]}}
 services: {shop: {host: api.shop.example, calls: {order: {post: /orders}}}}
 programs:
