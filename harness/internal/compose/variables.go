@@ -100,7 +100,7 @@ func (v *variables) requireCauses(err error) bool {
 // explain appends the names of unset variables to a load error, because they may have caused it.
 func (v *variables) explain(err error) error {
 	if len(v.missing) > 0 {
-		return fmt.Errorf("%w (%w)", err, v.missing[0])
+		return fmt.Errorf("%w (%w)", err, *v.missing[0])
 	}
 	if names := slices.Concat(slices.Collect(maps.Values(v.unset))...); len(names) > 0 {
 		slices.Sort(names)
@@ -114,7 +114,7 @@ func (v *variables) missingIn(parts ...any) error {
 	text, _ := yaml.Marshal(parts) // they were read from YAML
 	for i, missing := range v.missing {
 		if strings.Contains(string(text), standIn(i)) {
-			return fmt.Errorf("%w: set it, or put it into .env", missing)
+			return fmt.Errorf("%w: set it, or put it into .env", *missing)
 		}
 	}
 	return nil
