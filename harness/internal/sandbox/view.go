@@ -376,7 +376,7 @@ func (b *viewBuilder) mountKernelFolders(root string) error {
 		return err
 	}
 	errs := []error{
-		mountProc(root + "/proc"), ignoreMissing(mountReadOnly("/sys", root+"/sys")),
+		mountProc(root + "/proc"), ignoreMissing(mountReadOnly("/sys", root+"/sys")), publishCycleFrequency(root),
 		os.Mkdir(dev+"/shm", 0o755), os.Mkdir(dev+"/pts", 0o755),
 		mount("devpts", dev+"/pts", "devpts", unix.MS_NOSUID, "newinstance,ptmxmode=666"),
 		os.Mkdir(root+clockFolder, 0o755), mount(b.Storage.clocks(), root+clockFolder, "", unix.MS_BIND, ""),

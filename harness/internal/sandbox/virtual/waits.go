@@ -148,8 +148,9 @@ func (t *thread) enterWait(r *registers) {
 }
 
 // longestSpin is the longest timeout that also expires in real time. Go's scheduler sleeps this briefly between
-// attempts to steal a goroutine, and must make progress even while the virtual clock stands still.
-const longestSpin = int64(5 * time.Microsecond)
+// attempts to steal a goroutine, and Abseil between attempts to take a lock. They must make progress even while the
+// virtual clock stands still.
+const longestSpin = int64(10 * time.Microsecond)
 
 // beginWait lets the kernel do the call, but without a timeout. At the deadline, the tracer interrupts it.
 func (t *thread) beginWait(r *registers, w *wait) {
