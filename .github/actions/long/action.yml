@@ -16,7 +16,8 @@ runs:
         case $NEEDS in
         *debian-12*)
           docker run --privileged --env GOTOOLCHAIN=auto --env GOFLAGS=-buildvcs=false --volume "$PWD:/src" --workdir /src \
-            --volume "$(command -v micromamba):/usr/local/bin/micromamba" golang:bookworm .ci/long "$PART"
+            --volume "$(command -v micromamba):/usr/local/bin/micromamba" --volume "$JAVA_HOME:/opt/java" \
+            --env JAVA_HOME=/opt/java golang:bookworm sh -c 'PATH=$JAVA_HOME/bin:$PATH .ci/long "$0"' "$PART"
           ;;
         *root*) sudo git config --global safe.directory "$PWD" && sudo env "PATH=$PATH" .ci/long "$PART" ;;
         *) .ci/long "$PART" ;;
