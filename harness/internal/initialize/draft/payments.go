@@ -47,9 +47,7 @@ func (d *drafter) payment() (*file, string) {
 	}
 	since := r.markBefore(r.effectsOf(charge.group)[int(r.prepared().value(charge))])
 	// A decline may well cause an email or a row in a log, so those count only if nothing else tells the outcomes apart.
-	traces := items.Without(d.traces(r, since), func(q quantity) bool {
-		return q.measure == calls || d.isRoutine(q) || r.onlyRecordsWebhooks(q)
-	})
+	traces := items.Without(d.paymentTraces(since), func(q quantity) bool { return q.measure == calls })
 	if states := items.Filter(traces, func(q quantity) bool { return len(q.columns()) > 0 }); len(states) > 0 {
 		traces = states
 	}
@@ -59,6 +57,16 @@ func (d *drafter) payment() (*file, string) {
 		{name: "unpaid", checks: unpaid, comment: "delete the states that a declined payment reaches too"},
 		{name: "paid", checks: f.checks},
 	}
+	// A buyer who only approves, as at PayPal, pays nothing unless they return. The approval then must lead to nothing either.
+	// Unlike `unpaid`, this covers what the program does before its charge, such as in the approval's webhook.
+	if approval := d.approval(); approval != nil && slices.Contains(kinds, faultkind.BuyerNeverReturns) {
+		approved := r.markBefore(approval)
+		checks := []check{faultIs("the buyer never returns", faultkind.BuyerNeverReturns)}
+		f.outcomes = append(f.outcomes, outcome{
+			name: "abandoned", comment: "delete the states that an approval alone reaches too",
+			checks: append(checks, d.undone(r, approved, d.paymentTraces(approved))...),
+		})
+	}
 	if refund, exists := d.refundOf(charge); exists && slices.Contains(kinds, faultkind.LatePayment) {
 		refunded := []check{faultIs("the buyer is too late", faultkind.LatePayment)}
 		for _, q := range []quantity{charge, refund} {
@@ -67,6 +75,24 @@ func (d *drafter) payment() (*file, string) {
 		f.outcomes = append(f.outcomes, outcome{name: "refunded", checks: append(refunded, d.undone(r, since, traces)...)})
 	}
 	return f, ""
+}
+
+// paymentTraces returns the traces that the job leaves after a mark, apart from those that it also leaves without a payment.
+func (d *drafter) paymentTraces(since history.Step) []quantity {
+	return items.Without(d.traces(d.first, since), func(q quantity) bool {
+		return d.isRoutine(q) || d.first.onlyRecordsWebhooks(q)
+	})
+}
+
+// approval returns the first call in which a buyer approves a payment that the program must still take, or nil.
+func (d *drafter) approval() *history.Operation {
+	for _, name := range d.System.CallNames() {
+		call, _ := d.System.Call(name)
+		if made := d.first.effectsOf(name); call.Does == scenario.DoesApprove && len(made) > 0 {
+			return made[0]
+		}
+	}
+	return nil
 }
 
 // reference matches a word that may be an ID from another system, such as pay_29QQoUBi66xm2f.
