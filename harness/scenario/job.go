@@ -30,6 +30,9 @@ const UnnamedJob = "job"
 // JobNumber is the placeholder in a job that is replaced with 1 for the first job and 2 for the second.
 const JobNumber = "${n}"
 
+// JobArgument stands for JobNumber in the command of a job's program.
+const JobArgument = "${args.n}"
+
 // jobResends is the maximum number of retries of a job's request. They take over an hour, because a job that fails starts
 // again with new requests.
 const jobResends = 7
@@ -63,7 +66,7 @@ func CommandOf(line string) (command []yaml.Text) {
 // program returns the program that runs the job's command. Its argument n is the job's number.
 func (j Job) program() Program {
 	program := Program{At: j.At, Service: j.Service, Folder: j.Folder, Env: j.Env}
-	program.Command = CommandOf(strings.ReplaceAll(j.Command.Value, JobNumber, "${args.n}"))
+	program.Command = CommandOf(strings.ReplaceAll(j.Command.Value, JobNumber, JobArgument))
 	for i := range program.Command {
 		program.Command[i].At = j.Command.At
 	}

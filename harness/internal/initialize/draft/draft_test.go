@@ -41,6 +41,8 @@ jobs:
   job: {database: main, sql: "insert into orders (cents) values (4900)"}
   order: {command: order}
   pay: {command: "pay ${n}"}
+  invite: {command: "invite --token=$TOKEN_OF_THE_ADMINISTRATOR --email=user${n}@example.com"}
+  remind: {database: main, sql: "insert into reminders values ('user${n}@example.com')"}
 `
 
 // newApplication returns an application whose one secret is "hunter", and whose further runs are not completed.

@@ -40,10 +40,12 @@ func (d *drafter) twoJobs() (*file, string) {
 	otherIsDone := d.otherIsDone(r)
 	var faults []plan.Planned
 	for _, each := range d.faultsIn(r, steps, kinds...) {
+		// The second job is spared only if it makes a call of its own, and a word tells the two apart.
+		sparesOther := each.Params.Word != "" && len(r.Calls(each.Event)) > len(d.first.Calls(each.Event))
 		switch {
-		case each.Kind != refusedKind || len(otherIsDone) > 0 && each.Params.Word != "":
+		case each.Kind != refusedKind || len(otherIsDone) > 0 && sparesOther:
 			faults = append(faults, each)
-		case len(otherIsDone) > 0: // no word tells the two calls apart, so both would be rejected
+		case len(otherIsDone) > 0:
 			f.faults.NotAt = append(f.faults.NotAt, text(refusedKind+" at "+each.Place.Names[0]))
 		}
 	}
@@ -55,7 +57,7 @@ func (d *drafter) twoJobs() (*file, string) {
 		f.faults.NotAt = nil
 		return f, ""
 	}
-	otherIsDone = append([]check{faultIs(refusedKind, "a service rejects one for good")}, otherIsDone...)
+	otherIsDone = append([]check{faultIs("a service rejects one for good", refusedKind)}, otherIsDone...)
 	f.checks, f.outcomes = nil, []outcome{{name: "the other", checks: otherIsDone}, {name: "both", checks: f.checks}}
 	return f, ""
 }

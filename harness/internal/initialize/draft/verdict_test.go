@@ -212,6 +212,56 @@ func TestRaceEndsLikeOneOrder(t *testing.T) {
 	}
 }
 
+// mailingRun returns a run of some steps, in which each job saves a row, and sends an email if a recipient is left.
+func mailingRun(steps []scenario.Step, recipients ...string) history.History {
+	b := historytest.New()
+	server := b.Start("worker")
+	for i, each := range steps {
+		if name := markOf(each); name != "" {
+			b.Mark(name)
+			continue
+		}
+		b.Step(each.Kind, "")
+		if each.Kind != "run" && each.Kind != "sql" {
+			continue
+		}
+		server.Insert("letters", i, fields{"status": "sent"})
+		if len(recipients) > 0 {
+			server.Call("smtp.send", "", fields{"to": recipients[0], "token": "$TOKEN_OF_THE_ADMINISTRATOR"})
+			recipients = recipients[1:]
+		}
+	}
+	return b.History()
+}
+
+// The values that tell two jobs apart are in system.yaml, and not in the draft.
+func TestARejectedJobMustNotBlockTheNext(t *testing.T) {
+	const first, second = "user1@example.com", "user2@example.com"
+	for name, c := range map[string]struct {
+		job        string
+		recipients []string
+		want       string // the verdicts if only the second job is done, and if none is
+	}{
+		"a command":            {"invite", []string{first, second}, "the other, red"},
+		"a statement":          {"remind", []string{first, second}, "the other, red"},
+		"generated recipients": {"invite", []string{"a8f3", "77c1"}, "no draft"},
+		"one email for both":   {"invite", []string{first}, "no draft"},
+	} {
+		app := newApplication(t)
+		app.Observe = func(steps []scenario.Step) (history.History, error) { return mailingRun(steps, c.recipients...), nil }
+		job := Job{Name: c.job, Noun: "job", Command: scenario.JobNumber, Requests: true, Programs: []string{"worker"}}
+		job.Run = mailingRun(workloadOf(app.System, job.steps(app.System, 1), nil).Baseline(), c.recipients...)
+		got := "no draft"
+		if f, _ := newDrafter(app, job).twoJobs(); f != nil && f.faults.Names(refusedKind) {
+			onlySecond := mailingRun([]scenario.Step{{Kind: "run"}}, second)
+			got = verdictOf(t, app, f, onlySecond, refusedKind) + ", " + verdictOf(t, app, f, mailingRun(nil), refusedKind)
+		}
+		if got != c.want {
+			t.Errorf("%s: %s, want %s", name, got, c.want)
+		}
+	}
+}
+
 func TestDeclineMayRecordWebhooks(t *testing.T) {
 	r := newRun(shopRun(func(s *shop) {
 		s.server.Request("worker", "POST /hook").Webhook = &history.Webhook{ID: "evt_1"}

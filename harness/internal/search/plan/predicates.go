@@ -7,7 +7,10 @@ import (
 	"strings"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file defines the predicates of the fault table. If one is false, the fault is impossible at that point. Those
@@ -154,10 +157,35 @@ func (pl *Plan) hasAmount(call history.Effect) bool {
 	return false
 }
 
-// rejectsOneCall adjusts p, so that the service rejects only its call. That takes a token from the scenario's
-// text which no other call with that name contains. Without one, the service rejects them all.
+// writtenWords returns the words that the user has written for the run: in the scenario, and in the jobs that it submits.
+// Unlike a generated ID, each is the same in every run.
+func (pl *Plan) writtenWords() []string {
+	texts := slices.Clone(pl.scenario.Source)
+	for _, each := range pl.steps {
+		switch action := each.Action.(type) {
+		case *step.SQL:
+			texts = append(texts, action.Run)
+		case *step.Run:
+			program, _ := yaml.Get(pl.scenario.System.Programs, action.Program.Value)
+			texts = append(texts, numberedWords(program, action)...)
+		}
+	}
+	return history.WordsOf(strings.Join(texts, "\n"))
+}
+
+// numberedWords returns the words of a job's command that have its number, such as user1@example.com. The others can't tell
+// two jobs apart, and may be the name of a secret, which stands for its value in a history.
+func numberedWords(program scenario.Program, run *step.Run) []string {
+	_, arguments := program.Arguments(run.Args)
+	command := strings.Join(scenario.Names(program.Command).Values(), " ")
+	numbered := history.WordsOf(strings.ReplaceAll(command, scenario.JobArgument, arguments["n"]))
+	return items.Without(numbered, func(word string) bool { return slices.Contains(history.WordsOf(command), word) })
+}
+
+// rejectsOneCall adjusts p, so that the service rejects only its call. That takes a written word which no other call with
+// that name contains. Without one, the service rejects them all.
 func rejectsOneCall(pl *Plan, p Point) Point {
-	written := history.WordsOf(strings.Join(pl.scenario.Source, "\n"))
+	written := pl.writtenWords()
 	for _, word := range p.CallWords() {
 		isShared := slices.ContainsFunc(pl.History.Calls(p.Event), func(other *history.Operation) bool {
 			return other.ID != p.ID && slices.Contains(other.CallWords(), word)
