@@ -116,6 +116,10 @@ func (s *script) secondStart(worker string) *step.Start {
 // step has to lead there. The request of a `send` step needs no breakpoint, because a fault changes the step itself.
 func (s *script) holdAt(p Point, phase history.Phase) {
 	s.openUpTo(p.before)
+	if s.of.isReversed {
+		// The planning run has retried requests and restarted workers from its first side on. p may exist only because of that.
+		s.steps = slices.Insert(s.steps, s.of.races[0].first, scenario.Step{Kind: "inject", Action: &step.Inject{}})
+	}
 	if p.WorkerID != history.TestClient {
 		s.add("breakpoint", p.breakpoint(phase))
 	}
