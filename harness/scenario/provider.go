@@ -22,7 +22,7 @@ const (
 	DoesRead      Purpose = "read"      // changes nothing, although it may be a POST
 	DoesToken     Purpose = "token"     // gets an access token
 	DoesGenerate  Purpose = "generate"  // asks a language model: it changes nothing, but each call is billed
-	DoesCatalog   Purpose = "catalog"   // adds a product or a price
+	DoesPrepare   Purpose = "prepare"   // creates what a later step needs, such as a price or a session
 	DoesOffer     Purpose = "offer"     // creates something for a buyer to pay; no money moves
 	DoesApprove   Purpose = "approve"   // the buyer consents; no money moves until the program charges
 	DoesAuthorize Purpose = "authorize" // holds money
@@ -35,7 +35,7 @@ const (
 // Valid returns the values that a file can give.
 func (Purpose) Valid() []string {
 	return []string{
-		"read", "token", "generate", "catalog", "offer", "approve", "authorize", "charge", "cancel", "refund", "send",
+		"read", "token", "generate", "prepare", "offer", "approve", "authorize", "charge", "cancel", "refund", "send",
 	}
 }
 
@@ -43,7 +43,7 @@ func (Purpose) Valid() []string {
 func (p Purpose) IsSafe() bool { return p == DoesRead || p == DoesToken || p == DoesGenerate }
 
 // MayBeSpare reports whether a second such call is harmless, as it moves no money and reaches nobody.
-func (p Purpose) MayBeSpare() bool { return p == DoesOffer || p == DoesApprove || p == DoesCatalog }
+func (p Purpose) MayBeSpare() bool { return p == DoesOffer || p == DoesApprove || p == DoesPrepare }
 
 // TakesMoney reports whether the call charges an amount, or holds it for a later charge.
 func (p Purpose) TakesMoney() bool { return p == DoesCharge || p == DoesAuthorize }

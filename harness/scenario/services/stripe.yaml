@@ -7,8 +7,8 @@ host: [api.stripe.com, checkout.stripe.com, billing.stripe.com]
 key: {header: Idempotency-Key, reused: 400, in_use: 409, expires: 24h, keeps_errors: true}
 calls:
   customer: {post: /v1/customers}
-  product: {post: /v1/products, does: catalog}
-  price: {post: /v1/prices, does: catalog}
+  product: {post: /v1/products, does: prepare}
+  price: {post: /v1/prices, does: prepare}
   # The calls that begin with `reserve` only hold the money (https://docs.stripe.com/payments/place-a-hold-on-a-payment-method).
   reserve: {post: /v1/payment_intents, with: {confirm: true, capture_method: manual}, does: authorize}
   pay: {post: /v1/payment_intents, with: {confirm: true}, does: charge}
@@ -26,9 +26,9 @@ calls:
     undoes: [pay, confirm, capture, charge, reserve_charge, capture_charge, pay_invoice, buy]
   transfer: {post: /v1/transfers, says: [transfers, transferred]}
   payout: {post: /v1/payouts, says: [makes a payout, paid out]}
-  setup_intent: {post: /v1/setup_intents}
-  customer_session: {post: /v1/customer_sessions}
-  ephemeral_key: {post: /v1/ephemeral_keys}
+  setup_intent: {post: /v1/setup_intents, does: prepare}
+  customer_session: {post: /v1/customer_sessions, does: prepare}
+  ephemeral_key: {post: /v1/ephemeral_keys, does: prepare}
   invoice: {post: /v1/invoices}
   preview: {post: /v1/invoices/create_preview, does: read}
   pay_invoice: {post: "/v1/invoices/{id}/pay", does: charge}
@@ -38,7 +38,7 @@ calls:
   checkout: {post: /v1/checkout/sessions, does: offer}
   expire: {post: "/v1/checkout/sessions/{id}/expire"}
   line_items: {get: "/v1/checkout/sessions/{id}/line_items"}
-  portal: {post: /v1/billing_portal/sessions}
+  portal: {post: /v1/billing_portal/sessions, does: prepare}
   webhook_endpoint: {post: /v1/webhook_endpoints}
   # The pages on which a buyer pays, and manages a subscription.
   buy: {get: "/c/pay/{id}", buyer: {}, does: charge, decline: {event: payment_intent.payment_failed}}

@@ -159,6 +159,9 @@ func TestChecks(t *testing.T) {
 		"an unpaid checkout session": {
 			run: makes("stripe.checkout", "a"), want: []string{"{journal: stripe.checkout, count: {effects: {min: 1}}}"},
 		},
+		"a session of the billing portal": {
+			run: makes("stripe.portal", "a"), want: []string{"{journal: stripe.portal, count: {effects: {min: 1}}}"},
+		},
 		"a read":             {run: makes("api.status", "")},
 		"an undeclared call": {run: makes("api.other", "")},
 		"several recipients": {
