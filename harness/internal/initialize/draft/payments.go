@@ -47,7 +47,9 @@ func (d *drafter) payment() (*file, string) {
 	}
 	since := r.markBefore(r.effectsOf(charge.group)[int(r.prepared().value(charge))])
 	// A decline may well cause an email or a row in a log, so those count only if nothing else tells the outcomes apart.
-	traces := items.Without(d.paymentTraces(since), func(q quantity) bool { return q.measure == calls })
+	traces := items.Without(d.traces(r, since), func(q quantity) bool {
+		return q.measure == calls || d.isRoutine(q) || r.onlyRecordsWebhooks(q)
+	})
 	if states := items.Filter(traces, func(q quantity) bool { return len(q.columns()) > 0 }); len(states) > 0 {
 		traces = states
 	}
@@ -61,10 +63,11 @@ func (d *drafter) payment() (*file, string) {
 	// Unlike `unpaid`, this covers what the program does before its charge, such as in the approval's webhook.
 	if approval := d.approval(); approval != nil && slices.Contains(kinds, faultkind.BuyerNeverReturns) {
 		approved := r.markBefore(approval)
+		following := items.Without(d.traces(r, approved), func(q quantity) bool { return d.isRoutine(q) || r.logsEachWebhook(q) })
 		checks := []check{faultIs("the buyer never returns", faultkind.BuyerNeverReturns)}
 		f.outcomes = append(f.outcomes, outcome{
 			name: "abandoned", comment: "delete the states that an approval alone reaches too",
-			checks: append(checks, d.undone(r, approved, d.paymentTraces(approved))...),
+			checks: append(checks, d.undone(r, approved, following)...),
 		})
 	}
 	if refund, exists := d.refundOf(charge); exists && slices.Contains(kinds, faultkind.LatePayment) {
@@ -75,13 +78,6 @@ func (d *drafter) payment() (*file, string) {
 		f.outcomes = append(f.outcomes, outcome{name: "refunded", checks: append(refunded, d.undone(r, since, traces)...)})
 	}
 	return f, ""
-}
-
-// paymentTraces returns the traces that the job leaves after a mark, apart from those that it also leaves without a payment.
-func (d *drafter) paymentTraces(since history.Step) []quantity {
-	return items.Without(d.traces(d.first, since), func(q quantity) bool {
-		return d.isRoutine(q) || d.first.onlyRecordsWebhooks(q)
-	})
 }
 
 // approval returns the first call in which a buyer approves a payment that the program must still take, or nil.
@@ -132,6 +128,18 @@ func (r *run) onlyRecordsWebhooks(q quantity) bool {
 	}
 	hasAmount := slices.ContainsFunc(q.columns(), func(column string) bool { return isNumber(q.state[column]) })
 	return !hasAmount && !slices.ContainsFunc(r.groups[q.group], isOther)
+}
+
+// logsEachWebhook is like onlyRecordsWebhooks, but demands a record for each event. What a program saves for only some
+// events, such as a licence, may have their IDs as its idempotency key.
+func (r *run) logsEachWebhook(q quantity) bool {
+	events := map[string]bool{}
+	for _, op := range r.Operations {
+		if op.Webhook != nil {
+			events[op.Webhook.ID] = true
+		}
+	}
+	return r.onlyRecordsWebhooks(q) && len(r.groups[q.group]) >= len(events)
 }
 
 func (r *run) isEventID(value string) bool {
