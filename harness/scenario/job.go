@@ -30,7 +30,7 @@ const UnnamedJob = "job"
 // JobNumber is the placeholder in a job that is replaced with 1 for the first job and 2 for the second.
 const JobNumber = "${n}"
 
-// JobArgument stands for JobNumber in the command of a job's program.
+// JobArgument replaces JobNumber in the command of a job's program: the job `pay ${n}` runs `pay ${args.n}`.
 const JobArgument = "${args.n}"
 
 // jobResends is the maximum number of retries of a job's request. They take over an hour, because a job that fails starts

@@ -29,6 +29,9 @@ func (p Planned) String() string {
 	if !p.isAtWholeJob() || p.PointKind&(atInput|atInsert) != 0 {
 		text = p.Site() + ": " + text
 	}
+	if p.Params.Word != "" {
+		text += fmt.Sprintf(" for each call with %q", p.Params.Word)
+	}
 	if due := p.workload.timer.due; due > 0 {
 		text += ", just before the timer at " + yaml.DurationText(due.Round(time.Second))
 	} else if p.workload.isReversed && p.PointKind != atSides {
