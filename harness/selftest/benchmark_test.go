@@ -48,13 +48,13 @@ func TestBenchmark(t *testing.T) {
 
 // benchCase is a directory with a file `case`. The fields are its keys.
 type benchCase struct {
-	name                string // such as reports/commit-retried
-	needs, uses         string
-	before, init, only  string
-	is, fixed, also     string
-	says, secret        string
-	miss, missFixed     string
-	isMeasured, isQuick bool
+	name               string // such as reports/commit-retried
+	needs, uses        string
+	before, init, only string
+	is, fixed, also    string
+	says, secret       string
+	miss, missFixed    string
+	isQuick            bool
 }
 
 func benchCases(t *testing.T) (cases []benchCase) {
@@ -88,8 +88,6 @@ func parseBenchCase(text string) (c benchCase, _ error) {
 		key, value, _ := strings.Cut(line, ": ")
 		switch field := values[key]; {
 		case line == "" || strings.HasPrefix(line, "#"):
-		case line == "measured":
-			c.isMeasured = true
 		case line == "quick":
 			c.isQuick = true
 		case field == nil || *field != "" || value == "":
@@ -111,8 +109,6 @@ func (c benchCase) validate() error {
 		return errors.New("only a broken case has `fixed`")
 	case c.fixed == "" && c.also+c.missFixed != "":
 		return errors.New("`also` and `miss fixed` need `fixed`")
-	case !c.isMeasured && (c.isQuick || c.miss+c.missFixed != ""):
-		return errors.New("`quick` and known misses need `measured`")
 	}
 	_, err := regexp.Compile(c.says)
 	return err
@@ -126,7 +122,7 @@ func (c benchCase) run(t *testing.T) {
 	if wrong == nil && miss == "" && c.fixed != "" {
 		wrong, miss = c.compareFixed(first, c.lostreply(t, project, c.fixed, c.search("-v"))), c.missFixed
 	}
-	skip, err := c.judge(wrong, miss)
+	skip, err := judgeBenchCase(wrong, miss)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -185,13 +181,9 @@ func (c benchCase) compareFixed(broken, fixed benchResult) error {
 	return errors.New("the fixed program passes no fault under which the broken one fails")
 }
 
-// judge returns an error if a result must fail the test, or else the reason to skip it, if there is one.
-func (c benchCase) judge(wrong error, miss string) (skip string, _ error) {
+// judgeBenchCase returns an error if a result must fail the test, or else the reason to skip it, if there is one.
+func judgeBenchCase(wrong error, miss string) (skip string, _ error) {
 	switch {
-	case !c.isMeasured && wrong == nil:
-		return "not measured yet: right", nil
-	case !c.isMeasured:
-		return "not measured yet: wrong because " + wrong.Error(), nil
 	case miss == "":
 		return "", wrong
 	case wrong == nil:
@@ -347,24 +339,21 @@ func TestBenchmarkMarks(t *testing.T) {
 		output string // of the fixed program
 		want   string // right, or a part of the reason to skip or of the error
 	}{
-		{"measured", 0, "", "right"},
-		{"measured", 1, "", "fail: run has exit status 1, want 0"},
-		{"", 0, "", "skip: not measured yet: right"},
-		{"", 3, "", "skip: not measured yet: wrong because run has exit status 3"},
-		{"measured\nmiss fixed: why", 1, "", "skip: a known miss: why"},
-		{"measured\nmiss fixed: why", 0, "", "fail: this known miss is now right"},
-		{"measured\nalso: other", 1, "CASE job :: title\n  fault 1a 0.1s passed killed", "right"},
-		{"measured\nalso: other", 1, broken, "fail: the fixed program passes no fault"},
-		{"measured\nalso: other", 1, "CASE race :: title\n  fault 1a 0.1s passed killed", "fail: the fixed program passes"},
-		{"measured\nalso: other", 0, "", "fail: run has exit status 0, want 1"},
-		{"miss: why", 0, "", "need `measured`"},
+		{"", 0, "", "right"},
+		{"", 1, "", "fail: run has exit status 1, want 0"},
+		{"miss fixed: why", 1, "", "skip: a known miss: why"},
+		{"miss fixed: why", 0, "", "fail: this known miss is now right"},
+		{"also: other", 1, "CASE job :: title\n  fault 1a 0.1s passed killed", "right"},
+		{"also: other", 1, broken, "fail: the fixed program passes no fault"},
+		{"also: other", 1, "CASE race :: title\n  fault 1a 0.1s passed killed", "fail: the fixed program passes"},
+		{"also: other", 0, "", "fail: run has exit status 0, want 1"},
 		{"is: correct", 0, "", "line 4: an unknown, repeated or empty key"},
 	} {
 		parsed, err := parseBenchCase(pair + c.keys)
 		skip := ""
 		if err == nil {
 			fixed := benchResult{command: "run", output: c.output, status: c.status}
-			skip, err = parsed.judge(parsed.compareFixed(benchResult{output: broken}, fixed), parsed.missFixed)
+			skip, err = judgeBenchCase(parsed.compareFixed(benchResult{output: broken}, fixed), parsed.missFixed)
 		}
 		got := "right"
 		if err != nil {
