@@ -8,6 +8,7 @@ import (
 	"os"
 	"sync"
 	"syscall"
+	"unsafe"
 
 	"golang.org/x/sys/unix"
 
@@ -24,6 +25,8 @@ type Socket struct {
 	net.Conn
 	raw  syscall.RawConn
 	work *realtime.Work
+
+	closing sync.Mutex // held during Close, so that a concurrent Close does not return early
 
 	mutex            sync.Mutex
 	reading, writing bool // blocked in Read or in Write
@@ -215,10 +218,56 @@ func (s *Socket) describe(operation string, err error) error {
 	}
 }
 
-// Close implements net.Conn.
+// Close implements net.Conn. Before it returns, the peer has been sent the end of the connection.
+//
+// close(2) alone does not ensure that. The kernel waits for the last descriptor of the socket, and a child process has
+// copies of all descriptors between its fork and its exec. The run would look idle in the meantime.
 func (s *Socket) Close() error {
+	s.closing.Lock()
+	defer s.closing.Unlock()
+	s.work.Begin()
+	defer s.work.End()
 	defer s.update(func() { s.closed = true })
+	// Disconnect last, through a descriptor of our own, so that a blocked Read gets net.ErrClosed instead of EOF.
+	if fd, err := s.duplicate(); err == nil {
+		defer unix.Close(fd)
+		defer disconnect(fd)
+	}
 	return s.Conn.Close()
+}
+
+// duplicate returns a new descriptor of the socket. It fails if the socket is closed.
+func (s *Socket) duplicate() (fd int, err error) {
+	rawErr := s.raw.Control(func(original uintptr) {
+		fd, err = unix.FcntlInt(original, unix.F_DUPFD_CLOEXEC, 0)
+	})
+	return fd, cmp.Or(rawErr, err)
+}
+
+// disconnect does to a connection what closing the last descriptor of its socket would do.
+func disconnect(fd int) {
+	if !resetsOnClose(fd) {
+		_ = unix.Shutdown(fd, unix.SHUT_RDWR)
+		return
+	}
+	// Connecting to AF_UNSPEC sends RST and no FIN: see connect(2). Package unix has no Sockaddr for it.
+	address := unix.RawSockaddr{Family: unix.AF_UNSPEC}
+	_, _, _ = unix.Syscall(unix.SYS_CONNECT, uintptr(fd), uintptr(unsafe.Pointer(&address)), unsafe.Sizeof(address))
+}
+
+// resetsOnClose reports whether closing a socket would send a TCP reset. That happens after Reset has set its linger
+// time to zero, or if data is unread (RFC 2525, section 2.17).
+func resetsOnClose(fd int) bool {
+	domain, err := unix.GetsockoptInt(fd, unix.SOL_SOCKET, unix.SO_DOMAIN)
+	if err != nil || domain == unix.AF_UNIX {
+		return false
+	}
+	linger, err := unix.GetsockoptLinger(fd, unix.SOL_SOCKET, unix.SO_LINGER)
+	if err == nil && *linger == (unix.Linger{Onoff: 1}) {
+		return true
+	}
+	unread, err := unix.IoctlGetInt(fd, unix.SIOCINQ)
+	return err == nil && unread > 0
 }
 
 // CloseWrite shuts down the writing side of the connection.
