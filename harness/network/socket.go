@@ -244,7 +244,8 @@ func (s *Socket) duplicate() (fd int, err error) {
 	return fd, cmp.Or(rawErr, err)
 }
 
-// disconnect does to a connection what closing the last descriptor of its socket would do.
+// disconnect ends a connection as closing the last descriptor of its socket would. One thing differs: if a Unix socket
+// has unread data, its peer may get EOF instead of ECONNRESET.
 func disconnect(fd int) {
 	if !resetsOnClose(fd) {
 		_ = unix.Shutdown(fd, unix.SHUT_RDWR)
