@@ -132,6 +132,9 @@ var (
 // listenFor does the requested listen(2) on the program's own socket, and returns the port. If the error is an Errno,
 // the program's listen(2) must fail with it.
 func listenFor(notifyFD uintptr, request *listenRequest) (port uint16, err error) {
+	// A child forked now would have the socket until its exec, and keep the port in use after the program has closed it.
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
 	socket, err := socketOf(int(request.thread), int(int32(request.arguments[0])))
 	if err != nil {
 		return 0, errInaccessible
