@@ -9,6 +9,7 @@ import (
 	"go/token"
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -16,6 +17,8 @@ import (
 	"testing"
 
 	"go.yaml.in/yaml/v3"
+
+	"lostreply/harness/internal/testinput"
 )
 
 // home matches a path in a home directory.
@@ -23,14 +26,14 @@ var home = regexp.MustCompile(`(?m)(^|[\s"'=(:\x60])/(root|home/[a-z]\w*|Users/\
 
 func TestNoMachineSpecificPaths(t *testing.T) {
 	module := os.DirFS(moduleRoot(t))
-	notOurs := []string{".git", ".cache", "bin", "out", "node_modules", ".venv"}
+	notOurs := append(ignoredPaths(t), ".git")
 	err := fs.WalkDir(module, ".", func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
-		case entry.IsDir() && slices.Contains(notOurs, entry.Name()):
+		case entry.IsDir() && slices.Contains(notOurs, name):
 			return fs.SkipDir
-		case !entry.Type().IsRegular() || name == ".git": // .git is a file in a worktree
+		case !entry.Type().IsRegular() || slices.Contains(notOurs, name):
 			return nil
 		}
 		content, err := fs.ReadFile(module, name)
@@ -42,6 +45,30 @@ func TestNoMachineSpecificPaths(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+}
+
+// ignoredPaths returns the files and directories that a .gitignore excludes, relative to the module's root.
+func ignoredPaths(t *testing.T) (paths []string) {
+	t.Helper()
+	testinput.Need(t, "git")
+	// An empty repository stands in for ours, which an archive lacks, and which git refuses if another user owns it.
+	repository := t.TempDir()
+	git := func(arguments ...string) string {
+		command := exec.Command("git", append([]string{"--git-dir", repository, "--work-tree", "."}, arguments...)...)
+		command.Dir = moduleRoot(t)
+		command.Stderr = t.Output()
+		printed, err := command.Output()
+		if err != nil {
+			t.Fatalf("%s: %v", command, err)
+		}
+		return string(printed)
+	}
+	git("init", "--quiet")
+	listed := git("ls-files", "-z", "--others", "--ignored", "--exclude-standard", "--directory")
+	for name := range strings.SplitSeq(listed, "\x00") {
+		paths = append(paths, strings.TrimSuffix(name, "/"))
+	}
+	return paths
 }
 
 // Only a release reads this file, so an edit of its prose could break it unnoticed.
