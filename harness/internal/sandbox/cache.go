@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+	"time"
 )
 
 // NoteConnection records that a program in the sandbox has opened a connection. Call it before serving the connection.
@@ -62,19 +63,24 @@ func (b *Sandbox) keepCaches() {
 	if len(m.caches) >= maxCacheLayers {
 		return
 	}
-	rule := &cacheRule{Kept: m.caches, Projects: b.projects, Sources: b.view.Sources}
+	rule := b.cacheRule()
+	rule.Kept = m.caches
 	if folder, err := os.UserCacheDir(); err == nil {
 		rule.UserCache = folder
 	}
 	b.mutex.Lock()
 	rule.StartUpFiles = b.startUpFiles
 	b.mutex.Unlock()
-	request := saveLayer{View: b.view, To: m.newLayer(), Caches: rule}
+	request := saveLayer{View: b.view, To: m.newLayer(), Caches: rule, OnlyCaches: true}
 	if _, err := m.spawner.Call(&request, b.files[rootFile], b.files[layerFile]); err == nil && request.Saved {
 		m.mutex.Lock()
 		defer m.mutex.Unlock()
 		m.caches = append(m.caches, request.To)
 	}
+}
+
+func (b *Sandbox) cacheRule() *cacheRule {
+	return &cacheRule{Projects: b.projects, Sources: b.view.Sources}
 }
 
 const classArchiveExt = ".jsa"
@@ -91,7 +97,8 @@ type cacheRule struct {
 	Sources      sources
 	Kept         []Layer // what earlier runs have left
 
-	kinds map[string]cacheKind // by directory
+	kinds   map[string]cacheKind // by directory
+	written map[string]bool      // the paths in the run's layer
 }
 
 type cacheKind int
@@ -112,10 +119,31 @@ func (c *cacheRule) keeps(view, path string, info fs.FileInfo) bool {
 	if !info.Mode().IsRegular() || slices.ContainsFunc(c.Kept, func(l Layer) bool { return exists(string(l) + path) }) {
 		return false
 	}
+	if c.isOfGeneratedModule(path) {
+		return false
+	}
 	kind := c.kindOf(view, filepath.Dir(path))
 	isClassArchive := filepath.Ext(path) == classArchiveExt && exists(c.Sources.onMachine(filepath.Dir(path)))
 	return kind == compilerCache || isClassArchive ||
 		kind == generalCache && c.StartUpFiles[path] == versionOf(info) && !mayBeLock(view+path, info)
+}
+
+// isOfGeneratedModule reports whether a file is the bytecode of a Python module that this run has written. Python knows
+// a module by its size and the second of its time, and both may be the same in a later run that writes another text.
+func (c *cacheRule) isOfGeneratedModule(path string) bool {
+	folder, name := filepath.Split(path)
+	module, _, _ := strings.Cut(name, ".")
+	return filepath.Base(folder) == "__pycache__" && c.written[filepath.Join(folder, "..", module+".py")]
+}
+
+// keepFresh gives the saved copy of a compiler's output the real time at which it was written, if the run's clock was
+// behind that. Otherwise cargo would find every source newer than its output, and build again in each run.
+func (c *cacheRule) keepFresh(view, path, saved string, info fs.FileInfo) error {
+	written := time.Unix(info.Sys().(*syscall.Stat_t).Ctim.Unix())
+	if !info.Mode().IsRegular() || info.ModTime().After(written) || c.kindOf(view, filepath.Dir(path)) != compilerCache {
+		return nil
+	}
+	return os.Chtimes(saved, time.Time{}, written)
 }
 
 // mayBeLock reports whether a file is empty or has only a number, as locks and pid files do.

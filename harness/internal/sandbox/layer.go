@@ -98,7 +98,7 @@ func (b *Sandbox) Save() ([]Layer, error) {
 	if b == nil {
 		return nil, nil
 	}
-	request := saveLayer{View: b.view, To: b.maker.newLayer()}
+	request := saveLayer{View: b.view, To: b.maker.newLayer(), Caches: b.cacheRule()}
 	if _, err := b.maker.spawner.Call(&request, b.files[rootFile], b.files[layerFile]); err != nil {
 		return nil, fmt.Errorf("keep the files that it wrote: %w", err)
 	}
@@ -108,25 +108,37 @@ func (b *Sandbox) Save() ([]Layer, error) {
 // saveLayer is a spawner.Request that copies a sandbox's writable overlay layer into a read-only Layer. It is sent with
 // two open directories: the sandbox's root and its writable layer.
 type saveLayer struct {
-	View   makeView
-	To     Layer
-	Caches *cacheRule // if not nil, only the files that it keeps are copied
+	View       makeView
+	To         Layer
+	Caches     *cacheRule
+	OnlyCaches bool // copy only the files that Caches keeps
 
 	Saved bool // the result: something was copied
 }
 
 func (r *saveLayer) Execute(attached []*os.File) ([]*os.File, error) {
 	view, to := pathOf(attached[0]), string(r.To)
+	r.Caches.written = map[string]bool{}
+	err := walkLayer(pathOf(attached[1]), r.View.Overlays, func(path, _ string, _ fs.FileInfo) error {
+		r.Caches.written[path] = true
+		return nil
+	})
+	if err != nil {
+		return nil, err
+	}
 	return nil, walkLayer(pathOf(attached[1]), r.View.Overlays, func(path, stored string, info fs.FileInfo) error {
-		if r.Caches != nil && !r.Caches.keeps(view, path, info) {
+		if r.OnlyCaches && !r.Caches.keeps(view, path, info) {
 			return nil
 		}
 		r.Saved = true
 		if err := mirrorFolders(view, filepath.Dir(path), to); err != nil {
 			return err
 		}
-		if err := mirror(stored, to+path, info); err != nil || !info.IsDir() {
+		if err := mirror(stored, to+path, info); err != nil {
 			return err
+		}
+		if !info.IsDir() {
+			return r.Caches.keepFresh(view, path, to+path, info)
 		}
 		for _, deleted := range deletedIn(path, view, r.View) {
 			if err := unix.Mknod(to+deleted, unix.S_IFCHR, 0); err != nil && !errors.Is(err, fs.ErrExist) {

@@ -61,6 +61,7 @@ func (s CommitStop) File() string { return fmt.Sprintf("/proc/%d/fd/%d", s.Threa
 
 // enterLock is enter, for fcntl(2) with a struct flock.
 func (t *thread) enterLock(r *registers) {
+	t.trapsCommits = true // only TrapCommits stops a thread here, and SQLite takes a lock before it writes
 	lock := *r.argument(2)
 	kind, start, length := int16(t.word(lock)), t.word(lock+8), t.word(lock+16)
 	stop := CommitStop{Thread: int32(t.tid), FD: int32(*r.argument(0)), IsAfter: kind == unix.F_UNLCK}
@@ -76,8 +77,12 @@ func (t *thread) enterLock(r *registers) {
 	}
 }
 
-// enterWrite is enter, for ftruncate(2) and for a write with the size of a header.
-func (t *thread) enterWrite(r *registers) {
+// enterJournalWrite is enter, for ftruncate(2) and for a write with the size of a header. It ignores other writes.
+func (t *thread) enterJournalWrite(r *registers) {
+	isWrite := r.number() == unix.SYS_PWRITE64 || r.number() == unix.SYS_WRITE
+	if !t.trapsCommits || !isWrite && r.number() != unix.SYS_FTRUNCATE {
+		return
+	}
 	stop := CommitStop{Thread: int32(t.tid), FD: int32(*r.argument(0)), IsWAL: true}
 	path, _ := os.Readlink(stop.File())
 	writes := func(size uint64) bool { return r.number() != unix.SYS_FTRUNCATE && *r.argument(2) == size }

@@ -46,8 +46,8 @@ func filterStart() []op {
 }
 
 // installFilter installs a seccomp filter that traps the time-related system calls of the calling thread and its
-// descendants. Other calls, including waits without a timeout, are not trapped.
-func installFilter() error {
+// descendants, and a worker's calls that modify files by their paths. Other calls, including waits without a timeout, are not trapped.
+func installFilter(role Role) error {
 	allow, trace := end(unix.SECCOMP_RET_ALLOW), end(unix.SECCOMP_RET_TRACE)
 	// unlessOneOf allows the call if the loaded value is none of these.
 	unlessOneOf := func(values ...uint32) (ops []op) {
@@ -91,7 +91,17 @@ func installFilter() error {
 		rule(call, []op{trace})
 	}
 	rule(unix.SYS_FCHMOD, []op{trace})
-	rule(unix.SYS_UTIMENSAT, []op{load(argument(1))}, unlessOneOf(0), []op{trace}) // without a path, it is futimens(3)
+	if role == Worker {
+		for _, call := range slices.Sorted(maps.Keys(entryCalls)) {
+			rule(call, []op{trace})
+		}
+		for _, call := range []uint64{sysCreat, unix.SYS_OPENAT2, unix.SYS_TRUNCATE, unix.SYS_UTIMENSAT} {
+			rule(call, []op{trace})
+		}
+		modifies := op{Code: unix.BPF_JMP | unix.BPF_JSET, K: openToModify, Jf: 1}
+		rule(sysOpen, []op{load(argument(1)), modifies, trace, allow})
+		rule(unix.SYS_OPENAT, []op{load(argument(2)), modifies, trace, allow})
+	}
 	// The clock can't follow these. Programs have another way for kernels without them, and for containers.
 	for _, call := range []uint64{unix.SYS_IO_URING_SETUP, unix.SYS_FUTEX_WAITV, unix.SYS_FUTEX_WAIT} {
 		rule(call, []op{end(unix.SECCOMP_RET_ERRNO | uint32(unix.ENOSYS))})

@@ -36,6 +36,9 @@ func mayBeHeartbeat(stat *unix.Stat_t) bool {
 
 // enterTouch is enter, for fchmod(2) and futimens(3).
 func (t *thread) enterTouch(r *registers) {
+	if r.number() == unix.SYS_UTIMENSAT && *r.argument(1) != 0 { // only without a path is it futimens(3)
+		return
+	}
 	fd := int32(*r.argument(0))
 	var own, parents unix.Stat_t
 	stat := func(pid int, to *unix.Stat_t) bool {

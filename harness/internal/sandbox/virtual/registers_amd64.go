@@ -17,6 +17,15 @@ const (
 	sysPoll      = unix.SYS_POLL
 	sysSelect    = unix.SYS_SELECT
 	sysTime      = unix.SYS_TIME
+	sysCreat     = unix.SYS_CREAT
+	sysLink      = unix.SYS_LINK
+	sysMkdir     = unix.SYS_MKDIR
+	sysMknod     = unix.SYS_MKNOD
+	sysOpen      = unix.SYS_OPEN
+	sysRename    = unix.SYS_RENAME
+	sysRmdir     = unix.SYS_RMDIR
+	sysSymlink   = unix.SYS_SYMLINK
+	sysUnlink    = unix.SYS_UNLINK
 )
 
 const syscallInstruction = "\x0f\x05"

@@ -17,6 +17,15 @@ const (
 	sysPoll
 	sysSelect
 	sysTime
+	sysCreat
+	sysLink
+	sysMkdir
+	sysMknod
+	sysOpen
+	sysRename
+	sysRmdir
+	sysSymlink
+	sysUnlink
 )
 
 const syscallInstruction = "\x01\x00\x00\xd4" // svc #0

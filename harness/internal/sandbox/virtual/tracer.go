@@ -33,6 +33,7 @@ type tracer struct {
 	timersSet  uint64       // see timer.order
 	jumped     int64        // the total length of all clock jumps (Move.Pause), in nanoseconds
 	lost       map[string]bool
+	creators   map[*thread]string // the path that each of these threads is about to create: see expectCreation
 
 	pendingCheck   *idleCheck    // the move that waits for an idle moment; nil if there is none
 	trafficAt      int64         // the monotonic time of the last Move.Progress or Move.Traffic
@@ -54,6 +55,8 @@ type process struct {
 	cpu, idleCPU int64
 	user, group  ids // see PretendRoot
 
+	trapsWrites   bool                // see trapWrites
+	trapsCommits  bool                // see TrapCommits
 	journalResets map[string]int32    // by the path of the database: see CommitStop
 	heartbeats    map[int32]heartbeat // of its children, by descriptor
 }
@@ -68,6 +71,8 @@ type thread struct {
 	interrupted   *wait            // what restart_syscall(2) would resume
 	atExit        func(*registers) // what to do when its system call returns
 	atInterrupt   func(*registers) // what to do when PTRACE_INTERRUPT has stopped it
+
+	gainsNoPrivileges bool // see trapWrites
 }
 
 // received is a command, with the descriptor that came with it.
@@ -91,6 +96,7 @@ func Main() {
 		path:           path,
 		commands:       make(chan received, 64),
 		lost:           map[string]bool{},
+		creators:       map[*thread]string{},
 		workEvents:     -1,
 		processes:      map[int]*process{},
 		threads:        map[int]*thread{},
@@ -366,6 +372,7 @@ func (tr *tracer) threadOf(tid int) *thread {
 func (tr *tracer) forget(tid int) {
 	if t := tr.threads[tid]; t != nil {
 		_, _ = unix.Close(t.stat), unix.Close(t.syscall)
+		delete(tr.creators, t)
 	}
 	delete(tr.starters, tid)
 	delete(tr.threads, tid)

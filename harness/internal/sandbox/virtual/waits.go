@@ -73,10 +73,11 @@ func (t *thread) enter(r *registers) {
 		t.getSocketTimeout(r)
 	case unix.SYS_FCNTL:
 		t.enterLock(r)
-	case unix.SYS_PWRITE64, unix.SYS_WRITE, unix.SYS_FTRUNCATE:
-		t.enterWrite(r)
-	case unix.SYS_FCHMOD, unix.SYS_UTIMENSAT:
+	case unix.SYS_FCHMOD:
 		t.enterTouch(r)
+	case unix.SYS_UTIMENSAT:
+		t.enterTouch(r)
+		t.enterSetTimes(r)
 	case unix.SYS_RECVMMSG:
 		t.reportUnsupported("gives recvmmsg a timeout")
 	case unix.SYS_RESTART_SYSCALL:
@@ -87,7 +88,7 @@ func (t *thread) enter(r *registers) {
 	default:
 		if _, waits := waitCalls[number]; waits {
 			t.enterWait(r)
-		} else if !t.enterIDCall(r) {
+		} else if !t.enterFileCall(r) && !t.enterIDCall(r) {
 			t.enterTimerCall(r)
 		}
 	}
