@@ -58,6 +58,7 @@ type viewBuilder struct {
 	mounts map[string]*mountinfo.Info // the machine's, by path; of several at one path, the top one
 	layer  string                     // the directory for the sandbox's own layer
 	stubs  string
+	copies string // see mountCopy
 	root   string // where the view is built
 	parts  []part // parents before their children
 }
@@ -149,7 +150,7 @@ func (b *viewBuilder) build() error {
 // makeFolders creates the directories that the view needs. They are in memory, and vanish with the sandbox.
 func (b *viewBuilder) makeFolders() error {
 	own, frame := b.Storage.layers()+"/own", b.Storage.layers()+"/frame"
-	b.layer, b.stubs, b.root = own, frame+"/stubs", frame+"/root"
+	b.layer, b.stubs, b.copies, b.root = own, frame+"/stubs", frame+"/copies", frame+"/root"
 	err := mount("tmpfs", frame, "tmpfs", 0, "")
 	if b.Storage.Disk != "" {
 		b.layer = filepath.Join(b.Storage.Disk, b.Name)
@@ -294,8 +295,7 @@ func exists(path string) bool {
 	return err == nil
 }
 
-// mountPart mounts a host directory in the sandbox as an overlay. It uses a read-only bind mount for a file, or if the
-// overlay fails.
+// mountPart mounts a host directory in the sandbox as an overlay. It uses a read-only bind mount for a file.
 func (b *viewBuilder) mountPart(p part) error {
 	target := filepath.Join(b.root, p.path)
 	if resolved, err := filepath.EvalSymlinks(target); err != nil || resolved != target {
@@ -318,11 +318,7 @@ func (b *viewBuilder) mountPart(p part) error {
 	if errors.Is(err, unix.ENOSPC) {
 		return err
 	}
-	if mounted := b.mounts[p.path]; mounted == nil || !slices.Contains([]string{"vfat", "exfat"}, mounted.FSType) {
-		b.Warnings = append(b.Warnings, fmt.Sprintf("%s can't get a layer (%v): programs can't write there, and can "+
-			"reach Unix sockets there", p.path, err))
-	}
-	return ignoreMissing(mountReadOnly(p.path, target))
+	return b.mountCopy(p.path, target, err)
 }
 
 // mountOverlay mounts the overlay for the sandbox directory folder at target. From top to bottom, it stacks the
