@@ -21,6 +21,7 @@ import (
 
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/sandbox"
+	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -122,6 +123,9 @@ func execute(ctx context.Context, arguments []string) int {
 	parsed, err := parser.Parse(arguments)
 	if err != nil {
 		return reportError(usageError{fmt.Errorf("%w (see --help)", err)})
+	}
+	if err := scenario.CheckToday(); err != nil {
+		return reportError(usageError{err})
 	}
 	return reportError(parsed.Run())
 }

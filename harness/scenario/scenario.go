@@ -61,6 +61,8 @@ type Scenario struct {
 	MustFail []string `key:"-"`
 	// Known has the accepted failures of this case, from the file beside the scenario.
 	Known []known.Entry `key:"-"`
+	// Day replaces the coming Tuesday as the day of a start that has no date, to repeat an earlier run.
+	Day time.Time `key:"-"`
 	// NotesPolls makes the stores keep the workers' queries, from which `init` generates a job.
 	NotesPolls bool `key:"-"`
 	// IsRunOfSearch is true for each run that a search generates, including the one without a fault.

@@ -48,6 +48,8 @@ type System struct {
 	Ignore    Places               `key:"ignore" doc:"Hosts whose calls are refused without failing the scenario."`
 	Variants  yaml.Map[Variant]    `key:"variants" doc:"The system with other versions or settings."`
 
+	SafeWithoutSandbox bool `key:"safe_without_sandbox" doc:"The programs touch only what lostreply gives them, such as its addresses and its scratch directory. They may therefore run on a machine that allows no sandbox."`
+
 	Invariants yaml.Map[Invariant] `key:"invariants" doc:"Properties that must hold in the final state of every run, by name."`
 
 	// File is the path of the system file, and Folder is its directory.

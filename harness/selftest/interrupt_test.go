@@ -58,6 +58,7 @@ func startWaitingWith(t *testing.T, environment []string, arguments ...string) *
 	mark := strings.ReplaceAll(strings.TrimPrefix(folder, os.TempDir()), "/", "-")
 	write(t, filepath.Join(folder, "schema.sql"), "create table letter (id int);")
 	write(t, filepath.Join(folder, "system.yaml"), fmt.Sprintf(`system: waiting
+safe_without_sandbox: true
 databases: {main: {schema: schema.sql}}
 programs:
   stay: {command: [sh, -c, "echo up; tail -f /dev/null", %q], databases: []}

@@ -200,8 +200,12 @@ var machines = map[string]func() error{
 	"a volume":      func() error { return unix.Mount("volume", "volume", "", unix.MS_BIND, "") },
 	"a small disk":  func() error { return unix.Mount("tmpfs", "tree", "tmpfs", 0, "size=2m") },
 	"two overlays": func() error { // the kernel stacks no third one
-		return errors.Join(unix.Mount("overlay", "volume", "overlay", 0, "lowerdir=volume:tree"),
+		_ = unix.Mkfifo("volume/fifo", 0o600) // an earlier run may have made it
+		err := errors.Join(unix.Mount("overlay", "volume", "overlay", 0, "lowerdir=volume:tree"),
 			unix.Mount("overlay", "volume", "overlay", 0, "lowerdir=volume:tree"))
+		// Like a socket, the FIFO leads out of the sandbox only through this very mount. lostreply inherits its reader.
+		_, openErr := unix.Open("volume/fifo", unix.O_RDWR, 0)
+		return errors.Join(err, openErr)
 	},
 }
 
@@ -266,18 +270,26 @@ func TestAProjectWithAMountInIt(t *testing.T) {
 	}
 }
 
-func TestWhatCannotGetALayerIsReadOnly(t *testing.T) {
+func TestWhatCannotGetALayerIsCopied(t *testing.T) {
 	t.Parallel()
 	project := projectWithVolume(t)
-	vandalize(t, project, []string{"read=volume/changed"}, []string{"write=volume/changed"}, "")
-	callOn(t, "two overlays", project, nil, "run", ".").expectStatus(t, 0).expectOnce(t, "/volume can't get a layer")
+	vandalize(t, project, []string{"folder=volume"}, []string{"write=volume/fifo"}, "")
+	callOn(t, "two overlays", project, nil, "run", ".").expectStatus(t, 0)
+
+	large := must(os.Create(project + "/volume/large"))
+	if err := errors.Join(large.Truncate(100<<20), large.Close()); err != nil {
+		t.Fatal(err)
+	}
+	vandalize(t, project, nil, []string{"read=volume/changed", "write=volume/fifo"}, "")
+	callOn(t, "two overlays", project, nil, "run", ".").expectStatus(t, 0).expectOnce(t, "/volume as empty")
 }
 
 func TestAFullTemporaryDiskIsNotTheWorkersFault(t *testing.T) {
 	t.Parallel()
 	project := realFolder(t, "")
 	// Without a sandbox, the worker can fill the disk at a known moment.
-	write(t, project+"/system.yaml", `{system: s, programs: {fill: {command: [cp, /dev/zero, "${scratch}/zeros"]}}}`)
+	write(t, project+"/system.yaml", `{system: s, safe_without_sandbox: true,
+  programs: {fill: {command: [cp, /dev/zero, "${scratch}/zeros"]}}}`)
 	write(
 		t,
 		project+"/a.yaml",
@@ -303,7 +315,14 @@ func TestWithoutNamespaces(t *testing.T) {
 	if _, err := os.Stat(project + "/deleted"); err != nil {
 		t.Errorf("init has run the worker: %v", err)
 	}
-	vandalize(t, project, []string{"read=."}, nil, "")
+	vandalize(t, project, []string{"folder=."}, nil, "")
+	before := contentOf(t, project)
+	callOn(t, "no namespaces", project, nil, "run", ".").expectStatus(t, 3).
+		expectOnce(t, remedy+"If they can do no harm, add `safe_without_sandbox: true`")
+	if difference := cmp.Diff(before, contentOf(t, project)); difference != "" {
+		t.Errorf("run has run the worker:\n%s", difference)
+	}
+	write(t, project+"/system.yaml", readFile(t, project+"/system.yaml")+"safe_without_sandbox: true\n")
 	callOn(t, "no namespaces", project, nil, "run", ".").expectStatus(t, 0).
 		expectOnce(t, "programs get no sandbox, and can reach real services and files: "+remedy)
 }

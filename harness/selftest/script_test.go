@@ -199,6 +199,7 @@ var varying = []struct {
 	{regexp.MustCompile(`\b(t\d+_\w+)_\d+\b`), "${1}_NUMBER"},
 	{regexp.MustCompile(`took [0-9.]+[mµ]?s`), "took DURATION"},
 	{regexp.MustCompile(`(?m)^ *\d+ s  `), "NOW  "},
+	{regexp.MustCompile(`Tuesday, \d{4}-\d\d-\d\d`), "Tuesday, DAY"},
 	{regexp.MustCompile(`key …\w{4}`), "key …KEY"},
 	{regexp.MustCompile(`"duration_ns": \d+`), `"duration_ns": 0`},
 	{regexp.MustCompile(`\([0-9a-f]{12}\)`), "(COMMIT)"},

@@ -2,6 +2,7 @@
 system: dispatcher
 title: notifications whose outcome may be unknown
 clock: {frozen: true}
+safe_without_sandbox: true
 evidence: ../../evidence/dispatcher
 pre_fix: {B3: pre-fix-503}
 databases:

@@ -3,6 +3,7 @@
 system: outbox
 title: a message that must neither get lost nor be booked twice
 clock: {frozen: true}
+safe_without_sandbox: true
 evidence: ../../evidence/outbox
 pre_fix: {O3: mark-before-send, O4-kill: two-transactions}
 databases:

@@ -2,6 +2,7 @@
 system: relay
 title: only an ACK proves that an item arrived
 clock: {frozen: true}
+safe_without_sandbox: true
 evidence: ../../evidence/relay
 pre_fix: {R3: sent-is-caught}
 databases:

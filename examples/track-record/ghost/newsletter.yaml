@@ -6,7 +6,7 @@ system: ghost
 tags: [slow]
 faults: {only: transient, since: booted}
 horizon: 30m
-clock: {start: 2027-01-12T12:00:00Z} # Ghost picks a random time of the night for its cleanups, which other runs would miss
+clock: {start: 12:00} # Ghost picks a random time of the night for its cleanups, which other runs would miss
 steps:
   - start: {program: server}
   - mark: {as: booted}

@@ -125,7 +125,7 @@ func start(ctx context.Context, shared *prepare.Shared, kind string) (problem st
 }
 
 func scenarioIn(dir, kind string) (*scenario.Scenario, error) {
-	described := scenario.System{Name: yaml.Text{Value: "doctor"}}
+	described := scenario.System{Name: yaml.Text{Value: "doctor"}, SafeWithoutSandbox: true}
 	yaml.Set(&described.Programs, "shell", scenario.Program{
 		Command: []yaml.Text{{Value: "sh"}, {Value: "-c"}, {Value: ":"}}, Databases: &[]yaml.Text{},
 	})

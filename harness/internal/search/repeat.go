@@ -54,7 +54,7 @@ func (r *Runner) Repeat(ctx context.Context, s *scenario.Scenario, seen []known.
 		all.Add = append(all.Add, each.Add...)
 		all.Refused = append(all.Refused, each.Refused...)
 	}
-	if r.shared.StartOf(s).IsZero() { // each run begins at the current time
+	if s.ClockOf().Start.IsZero() { // each run begins at the current time
 		for i := range all.Add {
 			all.Add[i].Was = known.WithoutTimes(all.Add[i].Was)
 		}

@@ -253,7 +253,7 @@ func (x *search) runWithoutFault(ctx context.Context) {
 }
 
 func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
-	x.start, x.workload = x.shared.StartOf(x.scenario), workload
+	x.start, x.workload = x.scenario.ClockOf().Start, workload
 	x.state.Start = x.start
 	looking, release := x.untilStopped(ctx)
 	defer release()

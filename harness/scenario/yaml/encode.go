@@ -49,6 +49,9 @@ func encode(v reflect.Value) *Node {
 	case time.Duration:
 		return textNode(DurationText(value))
 	case time.Time:
+		if IsTimeOfDay(value) {
+			return textNode(value.Format("15:04:05Z07:00"))
+		}
 		return &Node{Kind: yaml.ScalarNode, Value: value.Format(time.RFC3339)}
 	case json.Number:
 		return &Node{Kind: yaml.ScalarNode, Value: string(value)}

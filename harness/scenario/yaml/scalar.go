@@ -149,13 +149,24 @@ func (c *Context) integer(node *yaml.Node) (int64, bool) {
 	return number, true
 }
 
-// date reads a date with its time and its zone, as in RFC 3339. After an error, it returns the zero time.
+// timeOfDayLayouts are the forms of a time without a date. timeOfDayPattern matches them.
+var timeOfDayLayouts = []string{"15:04", "15:04:05", "15:04Z07:00", "15:04:05Z07:00"}
+
+const timeOfDayPattern = `^[0-9]{1,2}:[0-9]{2}(:[0-9]{2})?(Z|[+-][0-9]{2}:[0-9]{2})?$`
+
+// IsTimeOfDay reports whether a decoded time has no date. As in time.Parse, it then lies on 1 January of the year 0.
+func IsTimeOfDay(t time.Time) bool { return t.Year() == 0 && t.YearDay() == 1 }
+
+// date reads a time of day, or a date with its time and its zone, as in RFC 3339. After an error, it returns the zero
+// time.
 func (c *Context) date(node *yaml.Node) time.Time {
-	date, err := time.Parse(time.RFC3339, node.Value)
-	if err != nil {
-		c.expected(node, "a date with its time and its zone", "write it like 2027-03-28T00:59:00Z")
+	for _, layout := range append([]string{time.RFC3339}, timeOfDayLayouts...) {
+		if date, err := time.ParseInLocation(layout, node.Value, time.UTC); err == nil {
+			return date
+		}
 	}
-	return date
+	c.expected(node, "a time of day, or a date with its time and its zone", "write it like 12:00 or 2027-03-28T00:59:00Z")
+	return time.Time{}
 }
 
 // durationPattern matches what Go's time.ParseDuration accepts, except a sign and a 0 without a unit.

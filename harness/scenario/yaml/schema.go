@@ -105,7 +105,9 @@ func (g *Generator) ofType(t reflect.Type, r rules) map[string]any {
 		return g.mapSchema(t, r)
 	}
 	if t == dateType {
-		return g.orPlaceholder(map[string]any{"type": "string", "format": "date-time"})
+		return g.orPlaceholder(map[string]any{"type": "string", "anyOf": []any{
+			map[string]any{"format": "date-time"}, map[string]any{"pattern": timeOfDayPattern},
+		}})
 	}
 	if t == durationType {
 		return g.orPlaceholder(map[string]any{"type": "string", "pattern": durationPattern.String()})

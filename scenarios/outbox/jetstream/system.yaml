@@ -4,6 +4,7 @@
 system: outbox-jetstream
 title: the same pipeline, with a broker's own acknowledgements
 clock: {frozen: true}
+safe_without_sandbox: true
 evidence: ../../../evidence/outbox-jetstream
 pre_fix: {JS4: known-by-delivery}
 databases:

@@ -3,7 +3,7 @@ title: an order whose card is declined is not paid
 system: river-shop
 faults: declined-payment
 horizon: 3h # River rescues the job of a crashed worker after an hour
-clock: {start: 2027-01-12T12:00:00Z} # River reindexes at midnight, which would count as a long job, and slow each run down
+clock: {start: 12:00} # River reindexes at midnight, which would count as a long job, and slow each run down
 steps:
   - start: {program: web}
   - start: {program: worker}

@@ -5,7 +5,7 @@ faults:
   since: backlog
   not_at: [river_leader, river_queue] # leader election and heartbeats
 horizon: 3h # River rescues the job of a crashed worker after an hour
-clock: {start: 2027-01-12T12:00:00Z} # River reindexes at midnight, which would count as a long job, and slow each run down
+clock: {start: 12:00} # River reindexes at midnight, which would count as a long job, and slow each run down
 steps:
   - start: {program: web}
   - send: {to: web, post: /reports, json: {id: 1}}

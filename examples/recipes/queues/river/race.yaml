@@ -3,7 +3,7 @@ title: two orders of one customer at once are both counted
 system: river-shop
 faults: {only: race, at: [customers, stripe.pay]}
 horizon: 3h # River rescues the job of a crashed worker after an hour
-clock: {start: 2027-01-12T12:00:00Z} # River reindexes at midnight, which would count as a long job, and slow each run down
+clock: {start: 12:00} # River reindexes at midnight, which would count as a long job, and slow each run down
 steps:
   - start: {program: web}
   - send: {to: web, post: /reports, json: {id: 1}}

@@ -42,6 +42,9 @@ type Resources struct {
 
 // Begin prepares what is still missing for a scenario, and returns what a run of it needs.
 func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resources, err error) {
+	if err := shared.mayRun(ctx, s.System); err != nil {
+		return nil, err
+	}
 	r := &Resources{
 		Options:  shared.options,
 		Programs: map[string]Program{},

@@ -18,7 +18,6 @@ import (
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"golang.org/x/sync/errgroup"
 
@@ -170,18 +169,14 @@ func (shared *Shared) nameRun(s *scenario.Scenario) string {
 	return fmt.Sprintf("%s:%s:%d", s.System.Name.Value, s.Name(), shared.runs.Add(1))
 }
 
-// StartOf returns the date at which the runs of a scenario begin, or zero for the current time. The setup runs once for
-// each such date.
-func (shared *Shared) StartOf(s *scenario.Scenario) time.Time {
-	if start := s.ClockOf().Start; s.Faults == nil || !start.IsZero() {
-		return start
-	}
-	return scenario.StartOfSearches
-}
-
 // Prepare prepares the stores of all scenarios, and builds the programs of the first; the others are built on demand.
 // It returns the first failure, such as a missing PostgreSQL or a compile error.
 func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenario) error {
+	for _, s := range scenarios {
+		if err := shared.mayRun(ctx, s.System); err != nil {
+			return err
+		}
+	}
 	group, ctx := errgroup.WithContext(ctx)
 	group.Go(func() error {
 		_, err := shared.whyReal.get(ctx)
@@ -194,13 +189,7 @@ func (shared *Shared) Prepare(ctx context.Context, scenarios []*scenario.Scenari
 				return err
 			}
 		}
-		var dated []*scenario.Scenario
-		for _, s := range runnable {
-			asRun := *s
-			asRun.Clock.Start = shared.StartOf(s)
-			dated = append(dated, &asRun)
-		}
-		return shared.prepareStores(ctx, dated...)
+		return shared.prepareStores(ctx, runnable...)
 	})
 	group.Go(func() error {
 		if err := shared.Expect(runnable); err != nil {
@@ -298,6 +287,17 @@ func (shared *Shared) RequireSandbox(ctx context.Context) error {
 		return err
 	}
 	return isolation.whyShared
+}
+
+// mayRun returns an error if the programs of a system would get no sandbox, and are not declared safe without one.
+func (shared *Shared) mayRun(ctx context.Context, system *scenario.System) error {
+	isolation, err := shared.isolation.get(ctx)
+	if err != nil || isolation.whyShared == nil || system.SafeWithoutSandbox {
+		return err
+	}
+	return fmt.Errorf("nothing has run, because without a sandbox the programs of %s could change real files and call "+
+		"real servers: %w\nIf they can do no harm, add `safe_without_sandbox: true` to that file",
+		system.File, isolation.whyShared)
 }
 
 // openSandbox makes a sandbox for the programs of a system. It is nil if the machine allows none.

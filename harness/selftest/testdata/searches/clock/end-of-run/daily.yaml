@@ -1,7 +1,7 @@
 scenario: daily
 title: each day has its report
 system: end-of-run
-clock: {start: 2027-01-12T23:50:00Z}
+clock: {start: 23:50}
 steps:
   - start: {program: cron}
   - settle: {worker: cron, horizon: 336h}
