@@ -1,36 +1,56 @@
-// Command sidecar publishes a job to NATS, or writes the queued jobs into a file.
+// Command sidecar puts a job into a beanstalkd queue, or writes the queued jobs into a file.
 package main
 
 import (
+	"fmt"
 	"log"
+	"net/textproto"
 	"os"
-
-	"github.com/nats-io/nats.go"
+	"strings"
 )
 
 func main() {
-	conn, err := nats.Connect("nats://queue.internal")
-	check(err)
-	stream, err := conn.JetStream()
-	check(err)
 	if os.Args[1] == "read" {
-		var jobs []byte
-		for number := uint64(1); ; number++ {
-			job, err := stream.GetMsg("jobs", number)
-			if err != nil {
-				check(os.WriteFile(os.Args[2], jobs, 0o644))
-				return
-			}
-			jobs = append(append(jobs, job.Data...), '\n')
+		check(os.WriteFile(os.Args[2], queuedJobs(), 0o644))
+		return
+	}
+	// The bug: the server can't know that the second attempt is a repeat.
+	if err := publish("receipt 7"); err != nil {
+		check(publish("receipt 7"))
+	}
+}
+
+func publish(job string) error {
+	conn := connect()
+	defer conn.Close()
+	check(conn.PrintfLine("put 0 0 60 %d\r\n%s", len(job), job))
+	reply, err := conn.ReadLine()
+	if err == nil && !strings.HasPrefix(reply, "INSERTED") {
+		return fmt.Errorf("the queue answers %s", reply)
+	}
+	return err
+}
+
+func queuedJobs() (jobs []byte) {
+	conn := connect()
+	defer conn.Close()
+	for id := 1; ; id++ {
+		check(conn.PrintfLine("peek %d", id))
+		reply, err := conn.ReadLine()
+		check(err)
+		if !strings.HasPrefix(reply, "FOUND") {
+			return jobs
 		}
+		job, err := conn.ReadLine()
+		check(err)
+		jobs = fmt.Appendln(jobs, job)
 	}
-	_, err = stream.AddStream(&nats.StreamConfig{Name: "jobs"})
+}
+
+func connect() *textproto.Conn {
+	conn, err := textproto.Dial("tcp", "queue.internal:11300")
 	check(err)
-	// The bug: without nats.MsgId, the server can't know that the second attempt is a repeat.
-	if _, err = stream.Publish("jobs", []byte("receipt 7")); err != nil {
-		_, err = stream.Publish("jobs", []byte("receipt 7"))
-	}
-	check(err)
+	return conn
 }
 
 func check(err error) {

@@ -3,7 +3,7 @@ title: "negative control: the broker's confirmation is lost, and the job is publ
 system: sidecar
 steps:
   - start: {program: publish}
-  - breakpoint: {worker: publish, event: nats, nth: 3, phase: reply} # -v shows the numbers
+  - breakpoint: {worker: publish, event: queue, phase: reply} # -v shows the events
   - sever: {worker: publish}
   - wait: {worker: publish}
   - run: {program: read}

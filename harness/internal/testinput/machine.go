@@ -12,7 +12,7 @@ import (
 // The optional dependencies that a Machine hides.
 var (
 	optionalPrograms = strings.Fields(`curl docker gosu java mariadb mariadb-install-db mariadbd mongod musl-gcc mysql
-		nats-server nginx node npm php podman psql rabbitmq-server redis-cli redis-server ruby sqlite3 valkey-server`)
+		nginx node npm php podman psql rabbitmq-server redis-cli redis-server ruby sqlite3 valkey-server`)
 	optionalModules = strings.Fields(`boto3 celery confluent_kafka django dns flask grpc pika psycopg psycopg2 pymongo
 		pymysql redis requests rq sqlalchemy stripe`)
 )

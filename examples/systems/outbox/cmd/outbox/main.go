@@ -29,22 +29,12 @@ const usage = `usage: outbox ROLE [FLAGS]
   redrive   send dead letters again
   purge     forget messages that were processed long ago
 
-With NATS JetStream as transport:
-
-  set-up    make the broker's streams and consumer
-  status    tell what the broker keeps, and what is not acknowledged
-  outlast   wait until the broker has forgotten the message ids that it has seen
-  lead      make one node of a cluster the leader of streams and consumer
-
 outbox ROLE --help prints the flags of a role.
 
 Environment:
   SENDER_URL    the database of contracts and unsent messages (schema/sender.sql)
   QUEUE_URL     the database that is the transport (schema/queue.sql)
   RECEIVER_URL  the database of inbox and ledger (schema/receiver.sql)
-  NATS_URLS     a folder of files with the URL of the broker that is the transport, one for each node
-                of a cluster
-  STATUS_URL    the database that status --record writes to (schema/observed.sql)
 
 Exit: 0 done, 1 an error, or a message was put off or buried, 2 usage, 3 a payload conflict.
 `
@@ -53,7 +43,6 @@ func main() {
 	program.Commands{
 		"accept": accept, "publish": publish, "consume": consume, "conflict": conflict, "verify": verify,
 		"redrive": redrive, "purge": purge,
-		"set-up": setUp, "status": status, "outlast": outlast, "lead": lead,
 	}.Main(usage, tell)
 }
 

@@ -28,7 +28,6 @@ func TestTheCommandLine(t *testing.T) {
 		{nil, "publish --once --drain", "one of --once and --drain", 2},
 		{nil, "publish --once", "SENDER_URL is not set", 2},
 		{[]string{sender}, "publish --once", "QUEUE_URL is not set", 2},
-		{[]string{sender}, "publish --once --transport=jetstream", "NATS_URLS is no folder", 2},
 		{[]string{sender, queue}, "publish --once --timeout 0s", "timeout 0s must be above 0", 2},
 		{[]string{queue, receiver}, "consume --max-failures 0", "at least 1 is needed", 2},
 		{[]string{sender, queue}, "publish --once", "connect to the database", 1},

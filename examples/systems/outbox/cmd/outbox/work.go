@@ -12,6 +12,8 @@ import (
 	"lostreply/examples/systems/program"
 )
 
+const defaultTimeout = 30 * time.Second
+
 func settingsFlags(set *flag.FlagSet) *outbox.Settings {
 	settings := &outbox.Settings{Output: os.Stdout, MaxDelay: 10 * time.Minute}
 	set.DurationVar(&settings.Timeout, "timeout", defaultTimeout,
@@ -28,7 +30,7 @@ type step func(context.Context) (outbox.Result, error)
 
 func publish(ctx context.Context, arguments []string) error {
 	return work(ctx, "publish", "SENDER_URL", arguments,
-		func(session *program.Session, to carrier, settings outbox.Settings) (step, error) {
+		func(session *program.Session, to *outbox.Queue, settings outbox.Settings) (step, error) {
 			publisher, err := outbox.NewPublisher(outbox.NewSender(session), to, settings)
 			return publisher.PublishOnce, err
 		})
@@ -36,7 +38,7 @@ func publish(ctx context.Context, arguments []string) error {
 
 func consume(ctx context.Context, arguments []string) error {
 	return work(ctx, "consume", "RECEIVER_URL", arguments,
-		func(session *program.Session, from carrier, settings outbox.Settings) (step, error) {
+		func(session *program.Session, from *outbox.Queue, settings outbox.Settings) (step, error) {
 			consumer, err := outbox.NewConsumer(from, outbox.NewInbox(session), settings)
 			return consumer.ConsumeOnce, err
 		})
@@ -45,14 +47,12 @@ func consume(ctx context.Context, arguments []string) error {
 // work runs a publisher or a consumer.
 func work(
 	ctx context.Context, role, database string, arguments []string,
-	begin func(*program.Session, carrier, outbox.Settings) (step, error),
+	begin func(*program.Session, *outbox.Queue, outbox.Settings) (step, error),
 ) error {
 	set := program.Flags("outbox " + role)
 	settings := settingsFlags(set)
 	var pace program.Pace
 	pace.Flags(set, "one message", "none")
-	transport := set.String("transport", transportSQL,
-		"what carries messages: sql (QUEUE_URL) or jetstream (NATS_URLS)")
 	if err := program.Parse(set, arguments); err != nil {
 		return err
 	}
@@ -64,12 +64,12 @@ func work(
 		return err
 	}
 	defer session.Close(ctx)
-	carrier, closeCarrier, err := openCarrier(*transport)
+	queue, err := program.SessionOf("QUEUE_URL")
 	if err != nil {
 		return err
 	}
-	defer closeCarrier(ctx)
-	once, err := begin(session, carrier, *settings)
+	defer queue.Close(ctx)
+	once, err := begin(session, outbox.NewQueue(queue), *settings)
 	if err != nil {
 		return err
 	}
