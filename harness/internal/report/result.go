@@ -74,7 +74,9 @@ type Result struct {
 	Title    string `json:"title"`
 	System   string `json:"system"`
 	// Version is a hash of what the scenario does and checks: see scenario.Scenario.
-	Version string   `json:"scenario_version,omitempty"`
+	Version string `json:"scenario_version,omitempty"`
+	// Build is the lostreply.Build that has made the result. Only the commands set it.
+	Build   string   `json:"lostreply_build,omitempty"`
 	Variant string   `json:"variant,omitempty"`
 	File    string   `json:"file"`
 	Limits  []string `json:"limits,omitempty"`
