@@ -53,6 +53,9 @@ func (c *acceptCommand) Run(ctx context.Context) error {
 	}
 	results, err := earlierResults(paths)
 	if err == nil {
+		err = checkBuildOf(results)
+	}
+	if err == nil {
 		results, err = withFailures(results, choice.Failures)
 	}
 	if err := errors.Join(err, checkParallel(c.Parallel)); err != nil {
@@ -88,6 +91,17 @@ func (c *acceptCommand) Run(ctx context.Context) error {
 		return usageError{err}
 	}
 	return writeKnown(files, append(refused, left...))
+}
+
+// checkBuildOf refuses the results of another build. Their faults may have other names here, and would look gone or fixed.
+func checkBuildOf(results []report.Result) error {
+	for _, r := range results {
+		remedy := fmt.Sprintf("accept it with that build, or first run `%s run %s`", commandName(), report.ShellWord(relative(r.File)))
+		if err := checkBuild(r.Build, "that run of "+r.Scenario, remedy); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // requireReason returns an error if one of the additions would get no reason, although its value has an entry. That entry's

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"time"
 
+	"lostreply"
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search"
@@ -109,7 +110,7 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	index, count, _ := parseShard(c.Shard) // the selection has validated it
 	c.searches = search.Options{
 		Quick: c.Quick, FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
-		CanAccept: c.Repeat == 1 && !c.DryRun, SavesCheckpoints: true,
+		CanAccept: c.Repeat == 1 && !c.DryRun, SavesCheckpoints: true, Build: lostreply.Build(),
 		Shard: search.Shard{Index: index, Count: count},
 	}
 	if c.Time > 0 {
@@ -141,7 +142,7 @@ func (c *runCommand) openShard(ctx context.Context, chosen selected) (*shardResu
 		return nil, nil
 	}
 	edits, _ := exec.CommandContext(ctx, "git", "diff", "HEAD").Output() // there may be no repository
-	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, versionsOf(ctx), edits))
+	subject := sha256.Sum256(fmt.Appendln(nil, c.Only, c.Skip, c.Variant, commitOf(ctx), edits))
 	shard, err := newShardResults(c.Out, c.searches.Shard, hex.EncodeToString(subject[:8]), chosen.ofAllShards)
 	if err == nil {
 		shard.Variant, c.searches.OnState = c.Variant, shard.addState

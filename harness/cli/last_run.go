@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 
+	"lostreply"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/cache"
 	"lostreply/harness/internal/input"
@@ -25,9 +26,10 @@ type lastRun struct {
 	failures int
 }
 
-// add numbers the failures of a result after those of the earlier ones, and returns it.
+// add numbers the failures of a result after those of the earlier ones, gives it this build, and returns it.
 func (l *lastRun) add(r report.Result) report.Result {
 	r = r.NumberedAfter(l.failures)
+	r.Build = lostreply.Build()
 	l.failures += len(r.Failures())
 	kept := r
 	kept.File, kept.History = absolute(r.File), history.History{}
@@ -123,7 +125,7 @@ func savedResultsBelow(roots []string) (all []report.Result, _ error) {
 		if text, err := input.ReadFile(path); err != nil {
 			return err
 		} else if err := json.Unmarshal(text, &saved); err != nil {
-			return fmt.Errorf("%s is no report of this version of lostreply: %w", path, err)
+			return fmt.Errorf("%s is damaged, or is no report of this build of lostreply: %w", path, err)
 		}
 		all = append(all, items.Filter(append(saved.Results, saved.Result), func(r report.Result) bool {
 			isRepeated := slices.ContainsFunc(all, func(other report.Result) bool {

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"lostreply"
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search"
@@ -27,8 +28,9 @@ const shardFile = "run-shard-%v-of-%v.json"
 // shardResults is the content of a shardFile.
 type shardResults struct {
 	search.Shard
-	// Subject is equal for the shards of one run, because it has their flags, their commit and the version of
-	// lostreply.
+	// Build is the lostreply.Build that has run the shard.
+	Build string
+	// Subject is equal for the shards of one run, because it has their flags and the project's commit.
 	Subject string
 	// Variant is the value of --variant.
 	Variant string
@@ -49,7 +51,8 @@ func keyOf(file, name string) string { return file + " " + name }
 // newShardResults deletes the file of an earlier run from dir, so that `join` can't take it for this one's.
 func newShardResults(dir string, shard search.Shard, subject string, all []*scenario.Scenario) (*shardResults, error) {
 	results := &shardResults{
-		Shard: shard, Subject: subject, Searches: map[string]*search.State{}, Others: map[string]report.Result{},
+		Shard: shard, Build: lostreply.Build(), Subject: subject,
+		Searches: map[string]*search.State{}, Others: map[string]report.Result{},
 	}
 	for _, s := range all {
 		results.Scenarios = append(results.Scenarios, keyOf(s.File, s.Name()))
@@ -100,20 +103,37 @@ func (s *shardResults) isValid() bool {
 	return 1 <= s.Index && s.Index <= s.Count && len(s.Scenarios) > 0
 }
 
+// readShard compares the build first, since the file of another one may look damaged.
+func readShard(path string) (*shardResults, error) {
+	data, err := input.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	var header struct {
+		search.Shard
+		Build string
+	}
+	if json.Unmarshal(data, &header) == nil && header.Count > 0 {
+		if err := checkBuild(header.Build, path, "run all shards and `join` with the same one"); err != nil {
+			return nil, err
+		}
+	}
+	shard := &shardResults{}
+	if json.Unmarshal(data, shard) != nil || !shard.isValid() {
+		return nil, fmt.Errorf("%s is damaged: run that shard again", path)
+	}
+	return shard, nil
+}
+
 // readShards returns the shard files below a directory, sorted. If there are any, they must be all shards of one run.
 func readShards(dir string) (all []*shardResults, err error) {
 	err = filepath.WalkDir(dir, func(path string, _ fs.DirEntry, err error) error {
 		if is, _ := filepath.Match(fmt.Sprintf(shardFile, "*", "*"), filepath.Base(path)); err != nil || !is {
 			return err
 		}
-		each := &shardResults{}
-		if data, err := input.ReadFile(path); err != nil {
-			return err
-		} else if json.Unmarshal(data, each) != nil || !each.isValid() {
-			return fmt.Errorf("%s is damaged: run that shard again", path)
-		}
+		each, err := readShard(path)
 		all = append(all, each)
-		return nil
+		return err
 	})
 	if err != nil || len(all) == 0 {
 		return nil, err
@@ -124,8 +144,8 @@ func readShards(dir string) (all []*shardResults, err error) {
 		case each.Count != all[0].Count || i > 0 && each.Index == all[i-1].Index:
 			return nil, fmt.Errorf("%s contains shards of more than one run: delete the older ones", dir)
 		case each.Subject != all[0].Subject || !slices.Equal(each.Scenarios, all[0].Scenarios):
-			return nil, fmt.Errorf("shards %d and %d in %s differ in their scenarios, their flags, their commit or the "+
-				"version of lostreply: run them again with the same ones", all[0].Index, each.Index, dir)
+			return nil, fmt.Errorf("shards %d and %d in %s differ in their scenarios, their flags or their commit: "+
+				"run them again with the same ones", all[0].Index, each.Index, dir)
 		}
 	}
 	for index := 1; index <= all[0].Count; index++ {
@@ -167,8 +187,8 @@ func joinShards(all []*shardResults) (results []report.Result, end report.End, _
 	return results, end, nil
 }
 
-// versionsOf returns lostreply's version and the project's git commit, on which all shards must agree.
-func versionsOf(ctx context.Context) string {
+// commitOf returns the project's git commit, on which all shards must agree.
+func commitOf(ctx context.Context) string {
 	commit, _ := exec.CommandContext(ctx, "git", "rev-parse", "HEAD").Output()
-	return fmt.Sprintf("%s %s", version, commit)
+	return string(commit)
 }

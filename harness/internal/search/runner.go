@@ -45,6 +45,8 @@ type Options struct {
 	Deadline time.Time
 	// SavesCheckpoints keeps the outcomes of a search in the cache, for Continue.
 	SavesCheckpoints bool
+	// Build is the lostreply.Build of this binary. Continue refuses the checkpoint of another one.
+	Build string
 	// Continue leaves out the faults that the last search with these options has run. Call Runner.CanContinue first.
 	Continue bool
 

@@ -22,6 +22,7 @@ import (
 
 // checkpoint is what --continue needs.
 type checkpoint struct {
+	Build string // see Options.Build
 	Stamp prepare.Stamp
 	// Version and System are checksums of the scenario and of system.yaml, which the stamp leaves out.
 	Version, System string
@@ -50,7 +51,7 @@ func (x *search) newCheckpoint() checkpoint {
 	system, _ := input.ReadFile(x.scenario.System.File) // it has just been loaded
 	return checkpoint{
 		Version: fmt.Sprint(x.scenario.Version, len(x.state.Checks)), System: fmt.Sprintf("%x", sha256.Sum256(system)),
-		Trials: map[string]*Trial{}, Began: realtime.Now(),
+		Build: x.options.Build, Trials: map[string]*Trial{}, Began: realtime.Now(),
 	}
 }
 
@@ -59,6 +60,10 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 	var saved checkpoint
 	if !cache.ReadJSON(x.checkpointFile(), &saved) {
 		return checkpoint{}, nil
+	}
+	if saved.Build != x.options.Build { // the other checksums may differ only because of that
+		return checkpoint{}, fmt.Errorf("%w %s, because another build of lostreply has begun it: run it without --continue",
+			ErrChanged, x.scenario.Name())
 	}
 	now, changed := x.newCheckpoint(), x.shared.WhatChanged(ctx, saved.Stamp, x.scenario.System)
 	if saved.System != now.System {
