@@ -11,7 +11,7 @@ type Changes struct {
 	Add []Addition `json:"add,omitempty"`
 	// Remove has the entries whose fault no longer fails in that way, or no longer exists.
 	Remove []Entry `json:"remove,omitempty"`
-	// Rename has the new Entry.Fault by the old one, for a fault that has moved, or that a file names in the older form.
+	// Rename has the new Entry.Fault by the old one, for a fault that has moved, or that a file spells differently.
 	Rename map[string]string `json:"rename,omitempty"`
 }
 

@@ -1,7 +1,8 @@
 // Package known keeps the failures that a user has accepted, in a file beside the scenario. It runs nothing.
 //
-// file.go reads and writes that file, and changes.go applies the result of a run to it. value.go says when a failure has
-// an accepted value. Package search decides which entries a run adds and removes.
+// file.go reads and writes that file, and changes.go applies the result of a run to it. fault.go has the names of faults,
+// and older.go migrates those of older files. value.go says when a failure has an accepted value. Package search decides
+// which entries a run adds and removes.
 package known
 
 import (
@@ -39,28 +40,13 @@ type Entry struct {
 	Check string `json:"check"`
 	// Was is the check's value, in the form that [Masked] returns.
 	Was string `json:"was"`
-	// Fault is WithoutFault, or has the form "ROW: POINT", perhaps with further parts after "; ". ROW is the ID of a row of
-	// the fault table. Older files have "KIND: POINT: DESCRIPTION".
+	// Fault is WithoutFault, or the name of a [Fault].
 	Fault  string `json:"fault"`
 	Reason string `json:"reason,omitempty"`
 	// IsFlaky is true if the fault may also pass, or have another listed value.
 	IsFlaky bool `json:"flaky,omitempty"`
 	// Line is where the file lists the fault. It is 0 for an entry that no file has.
 	Line int `json:"line,omitempty"`
-}
-
-// Row returns the first part of Fault.
-func (e Entry) Row() string {
-	row, _, _ := strings.Cut(e.Fault, ": ")
-	return row
-}
-
-// Point returns the part of Fault that describes the injection point.
-func (e Entry) Point() string {
-	_, point, _ := strings.Cut(e.Fault, ": ")
-	point, _, _ = strings.Cut(point, ": ")
-	point, _, _ = strings.Cut(point, "; ")
-	return point
 }
 
 // document is the format of the file.
@@ -111,7 +97,7 @@ func parse(file string, text []byte) (entries []Entry, _ yaml.Problems) {
 		for i, fault := range slices.Concat(each.Faults, each.Flaky) {
 			entries = append(entries, Entry{
 				Case: each.Case, Check: each.Check, Was: each.Was, Reason: each.Reason,
-				Fault: fault.Value, IsFlaky: i >= len(each.Faults), Line: fault.At.Line,
+				Fault: migrated(fault.Value), IsFlaky: i >= len(each.Faults), Line: fault.At.Line,
 			})
 		}
 	}

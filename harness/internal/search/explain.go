@@ -123,7 +123,7 @@ func (x *search) print(f plan.Planned) string {
 	faults := scenario.Search{Only: scenario.Names{{Value: faultkind.Transient}}, Since: s.Faults.Since, Every: s.Faults.Every}
 	for _, each := range f.WithEarlier() {
 		faults.Only = append(faults.Only, yaml.Text{Value: each.Kind})
-		faults.Points = append(faults.Points, yaml.Text{Value: each.Name()})
+		faults.Points = append(faults.Points, yaml.Text{Value: each.Name().String()})
 	}
 	if faults.Names(faultkind.RedisDataLoss) {
 		faults.Keys = s.Faults.Keys

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
-	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
@@ -21,7 +20,7 @@ func (t *Trial) fault() string {
 	if t.Kind == "" {
 		return known.WithoutFault
 	}
-	return t.Name
+	return t.Name.String()
 }
 
 // owns reports whether an entry is about the trial's fault, perhaps under the name that it had before it moved.
@@ -116,10 +115,11 @@ func describeFault(e known.Entry) string {
 	if e.Fault == known.WithoutFault {
 		return e.Fault
 	}
-	if row, exists := plan.RowOf(plan.FaultID(e.Row())); exists {
+	id := known.ParseFault(e.Fault).Row
+	if row, exists := plan.RowOf(plan.FaultID(id)); exists {
 		return fmt.Sprintf("under %s (%s)", row.Kind, row.Description)
 	}
-	return "under " + e.Row()
+	return "under " + id
 }
 
 // staleEntries returns the known entries whose fault has run without that failure, or does not exist.
@@ -180,12 +180,13 @@ func (s *State) isLeftOut(e known.Entry) bool {
 		slices.ContainsFunc(s.Excluded, func(t *Trial) bool { return t.fault() == e.Fault })
 }
 
-// kindOf returns the kind of an entry's fault. The older form begins with it.
+// kindOf returns the kind of an entry's fault, or the name of its row if the fault table has none such.
 func kindOf(e known.Entry) string {
-	if row, exists := plan.RowOf(plan.FaultID(e.Row())); exists {
+	id := known.ParseFault(e.Fault).Row
+	if row, exists := plan.RowOf(plan.FaultID(id)); exists {
 		return row.Kind
 	}
-	return faultkind.Renamed(e.Row())
+	return id
 }
 
 // markKnownAsQuick adds the faults of known failures to a quick search. If a whole plan lacks one, its point may only

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/known"
 )
@@ -16,62 +14,63 @@ import (
 // that no entry has, in the same program and at the same table, key or service. That is the only guess that may excuse a
 // failure, so each old fault excuses only one new one.
 
-// olderName returns the form in which files used to name the trial's fault.
-func (t *Trial) olderName() string { return t.Kind + ": " + t.Text }
+// names returns all spellings of the trial's name.
+func (t *Trial) names() []known.Fault { return append([]known.Fault{t.Name}, t.OtherNames...) }
 
-// hasOlderName reports whether a fault of a known entry is the trial's olderName, with the kind as it was named then.
-func (t *Trial) hasOlderName(fault string) bool {
-	kind, text, _ := strings.Cut(fault, ": ")
-	return faultkind.Renamed(kind) == t.Kind && text == t.Text
+// isAt reports whether a known fault is at the trial's point.
+func (t *Trial) isAt(old known.Fault) bool {
+	return slices.ContainsFunc(t.names(), func(own known.Fault) bool {
+		return own.Program == old.Program && own.Place == old.Place
+	})
 }
 
-// point returns the trial's point as a known entry names it.
-func (t *Trial) point() string { return known.Entry{Fault: t.Name}.Point() }
+// isNear reports whether a known fault has the trial's row and program, and is at one of its tables, keys or services.
+func (t *Trial) isNear(old known.Fault) bool {
+	return old.Row == t.Name.Row && old.Program == t.Name.Program && old.IsAtAny(t.Data)
+}
 
-// followKnown compares the known entries with a whole plan. It renames those in the older form, and sets the Predecessors of
-// the trials. Until matchMoves, each predecessor excuses a failure, so that --fail-fast does not stop at it.
-func (s *State) followKnown(all []*Trial) {
-	s.OlderNames = map[string]string{}
+// maySucceed reports whether a known fault differs from the trial's only in its place, and that is near.
+func (t *Trial) maySucceed(old known.Fault) bool {
+	hasVariation := func(own known.Fault) bool { return own.Variation == old.Variation }
+	return old.Program != "" && t.isNear(old) && slices.ContainsFunc(t.names(), hasVariation)
+}
+
+// knownFaults returns the different faults of the known entries.
+func (s *State) knownFaults() (all []known.Fault) {
 	for _, e := range s.Known {
-		if at := slices.IndexFunc(all, func(t *Trial) bool { return t.hasOlderName(e.Fault) }); at >= 0 {
-			s.OlderNames[e.Fault] = all[at].Name
+		if fault := known.ParseFault(e.Fault); e.Fault != known.WithoutFault && !slices.Contains(all, fault) {
+			all = append(all, fault)
 		}
 	}
-	s.Known = known.Changes{Rename: s.OlderNames}.Renamed(s.Known, s.Case)
-	isKnown := map[string]bool{}
-	for _, e := range s.Known {
-		isKnown[e.Point()] = true
+	return all
+}
+
+// isGone reports whether a whole plan lacks the point of a known fault.
+func isGone(old known.Fault, all []*Trial) bool {
+	return !slices.ContainsFunc(all, func(t *Trial) bool { return t.isAt(old) })
+}
+
+// followKnown compares the known entries with a whole plan. It gives them the names of their trials, and sets the Predecessors
+// of the trials. Until matchMoves, each predecessor excuses a failure, so that --fail-fast does not stop at it.
+func (s *State) followKnown(all []*Trial) {
+	s.Respelled = map[string]string{}
+	for _, old := range s.knownFaults() {
+		isPlanned := slices.ContainsFunc(all, func(t *Trial) bool { return t.Name == old })
+		at := slices.IndexFunc(all, func(t *Trial) bool { return slices.Contains(t.OtherNames, old) })
+		if !isPlanned && at >= 0 {
+			s.Respelled[old.String()] = all[at].fault()
+		}
 	}
-	isPlanned := map[string]bool{}
-	for _, t := range all {
-		isPlanned[t.point()] = true
-	}
-	for _, e := range items.Without(s.Known, func(e known.Entry) bool { return isPlanned[e.Point()] }) {
+	s.Known = known.Changes{Rename: s.Respelled}.Renamed(s.Known, s.Case)
+	faults := s.knownFaults()
+	for _, old := range items.Filter(faults, func(old known.Fault) bool { return isGone(old, all) }) {
 		for _, t := range all {
-			if !isKnown[t.point()] && t.maySucceed(e) && !slices.Contains(t.Predecessors, e.Fault) {
-				t.Predecessors = append(t.Predecessors, e.Fault)
+			if t.maySucceed(old) && !slices.ContainsFunc(faults, t.isAt) {
+				t.Predecessors = append(t.Predecessors, old.String())
 				t.MovedFrom = t.Predecessors
 			}
 		}
 	}
-}
-
-// maySucceed reports whether an entry's fault differs from the trial's only in its point, and that is in the same program and at
-// the same data.
-func (t *Trial) maySucceed(e known.Entry) bool {
-	atOwnPoint := strings.Replace(e.Fault, ": "+e.Point(), ": "+t.point(), 1)
-	if atOwnPoint != t.Name && !t.hasOlderName(atOwnPoint) {
-		return false
-	}
-	program, label, _ := strings.Cut(e.Point(), ", at ")
-	if !strings.HasPrefix(t.Site, program+", at ") {
-		return false
-	}
-	isNamed := func(data string) bool {
-		words := " " + label + " "
-		return strings.Contains(words, " "+data+" ") || strings.Contains(words, " "+data+".")
-	}
-	return slices.ContainsFunc(t.Data, isNamed)
 }
 
 // matchMoves leaves each known fault in the MovedFrom of at most one trial, which has failed as it did. It excuses as many
@@ -81,7 +80,7 @@ func (s *State) matchMoves() {
 	var match func(t *Trial, isTried map[string]bool) bool
 	match = func(t *Trial, isTried map[string]bool) bool {
 		// Any matching excuses the same number of trials. The notes read best if a commit follows a commit, in order.
-		isLikely := func(old string) bool { return successors[old] == nil && verbOf(old) == verbOf(t.Name) }
+		isLikely := func(old string) bool { return successors[old] == nil && known.ParseFault(old).Verb() == t.Name.Verb() }
 		for _, old := range append(items.Filter(t.Predecessors, isLikely), t.Predecessors...) {
 			failsAlike := func(e known.Entry) bool { return e.Fault == old && t.has(e) }
 			if isTried[old] || !slices.ContainsFunc(s.Known, failsAlike) {
@@ -104,24 +103,17 @@ func (s *State) matchMoves() {
 	}
 }
 
-// verbOf returns the first word of the point in a fault's name, such as "commit".
-func verbOf(fault string) string {
-	_, label, _ := strings.Cut(fault, ", at ")
-	verb, _, _ := strings.Cut(label, " ")
-	return verb
-}
-
 // renames returns known.Changes.Rename. A partial search renames no move: once its new point had an entry, the other faults
 // could not follow.
 func (s *State) renames() map[string]string {
 	all := map[string]string{}
-	maps.Copy(all, s.OlderNames)
+	maps.Copy(all, s.Respelled)
 	if !s.isComplete() {
 		return all
 	}
 	for _, t := range s.Trials {
 		for _, old := range t.MovedFrom {
-			all[old] = t.Name
+			all[old] = t.fault()
 		}
 	}
 	return all
@@ -132,7 +124,7 @@ func (s *State) moved() (notes []string) {
 	for _, t := range s.Trials {
 		for _, old := range t.MovedFrom {
 			note := fmt.Sprintf("known faults have moved from `%s` to `%s`: after a whole search, `accept` renames them",
-				known.Entry{Fault: old}.Point(), t.point())
+				known.ParseFault(old).Point(), t.Name.Point())
 			if !slices.Contains(notes, note) {
 				notes = append(notes, note)
 			}

@@ -7,7 +7,8 @@ import (
 	"lostreply/harness/internal/known"
 )
 
-// movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT".
+// movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT", and
+// then its other names.
 func movedState(faults []string, trials ...string) *State {
 	s := stateOf(nil)
 	for _, fault := range faults {
@@ -15,10 +16,13 @@ func movedState(faults []string, trials ...string) *State {
 	}
 	for _, each := range trials {
 		parts := strings.Split(each, " | ")
-		entry := known.Entry{Fault: parts[0]}
+		name := known.ParseFault(parts[0])
 		t := &Trial{
-			ID: each, Name: parts[0], Kind: kindOf(entry), Site: entry.Point(), Text: entry.Point() + ": a wording",
-			Names: []string{entry.Point()}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+			ID: each, Name: name, Kind: kindOf(known.Entry{Fault: parts[0]}),
+			Names: []string{name.Place}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+		}
+		for _, other := range parts[3:] {
+			t.OtherNames = append(t.OtherNames, known.ParseFault(other))
 		}
 		s.Trials = append(s.Trials, t)
 	}
@@ -40,9 +44,13 @@ func TestKnownFaultsMove(t *testing.T) {
 		state *State
 		want  string
 	}{
-		"a further table":      {movedState(one, moved), green},
-		"the older form":       {movedState([]string{"killed: web, at commit of users.quota: a wording"}, old+" | users | [a]"), green},
-		"the older form moves": {movedState([]string{"killed: web, at commit of users.quota: a wording"}, moved), green},
+		"a further table": {movedState(one, moved), green},
+		"another spelling": {
+			movedState([]string{"crash-after-call: web, at POST /send"}, mail[0]+" | mail | [a] | crash-after-call: web, at POST /send"), green,
+		},
+		"a state that is spelled like a table": {
+			movedState([]string{"crash-after-commit: web, at commit of orders.status → audit"}, moved), red,
+		},
 		"one more": {
 			movedState(one, moved, "crash-after-commit: web, at commit of users.plan | users | [a]"),
 			"known orders [a] ×1; FAIL orders [a] ×1",

@@ -401,30 +401,57 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 // trialsOf returns the trials of a whole plan by their IDs. Their names differ, since known failures refer to them.
 func (x *search) trialsOf(all []plan.Planned) map[string]*Trial {
 	var trials []*Trial
-	byID, names, texts := map[string]*Trial{}, map[string]int{}, map[string]int{}
+	byID, texts := map[string]*Trial{}, map[string]int{}
 	for i, f := range all {
 		t := x.trialOf(f)
 		t.Order, t.IsQuick = i, f.IsQuick()
-		names[t.Name]++
-		if nth := names[t.Name]; nth > 1 {
-			t.Name += fmt.Sprint("; ", nth)
-		}
-		texts[t.olderName()]++
-		if nth := texts[t.olderName()]; nth > 1 {
-			t.Text += fmt.Sprintf(" (%d)", nth)
+		text := t.Kind + ": " + t.Text
+		if texts[text]++; texts[text] > 1 {
+			t.Text += fmt.Sprintf(" (%d)", texts[text])
 		}
 		byID[t.ID], trials = t, append(trials, t)
 	}
+	numberNames(trials)
 	x.state.followKnown(trials)
 	x.state.markKnownAsQuick(trials)
 	return byID
 }
 
+// numberNames appends a number to each name that an earlier trial has in the same spelling.
+func numberNames(trials []*Trial) {
+	type key struct {
+		spelling int
+		name     known.Fault
+	}
+	seen := map[key]int{}
+	number := func(spelling int, name *known.Fault) {
+		own := key{spelling, *name}
+		if seen[own]++; seen[own] > 1 {
+			name.Variation += fmt.Sprint("; ", seen[own])
+		}
+	}
+	for _, t := range trials {
+		number(-1, &t.Name)
+		for i := range t.OtherNames {
+			number(i, &t.OtherNames[i])
+		}
+	}
+}
+
 // trialOf returns the trial of a fault that has not run.
 func (x *search) trialOf(f plan.Planned) *Trial {
+	redacted := func(name known.Fault) known.Fault {
+		for _, part := range []*string{&name.Program, &name.Place, &name.Variation} {
+			*part = x.secrets.Redact(*part)
+		}
+		return name
+	}
 	t := &Trial{
 		ID: f.ID(), Group: f.Group(), Kind: f.Kind, Target: f.To, Run: Run{Outcome: report.FaultNotRun},
-		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()), Name: x.secrets.Redact(f.Name()),
+		Text: x.secrets.Redact(f.String()), Site: x.secrets.Redact(f.Site()), Name: redacted(f.Name()),
+	}
+	for _, name := range f.OtherNames() {
+		t.OtherNames = append(t.OtherNames, redacted(name))
 	}
 	for _, name := range f.Place.Names {
 		t.Names = append(t.Names, x.secrets.Redact(name))

@@ -76,7 +76,7 @@ func (p pattern) names(f plan.Planned) bool {
 		return false
 	}
 	if strings.HasPrefix(p.text, string(f.FaultID)+": ") { // without the space, it may be a key such as rate-limit:*
-		return p.match(pointName(f.Name()))
+		return p.match(pointName(f.Name().String()))
 	}
 	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)
 	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.Names, p.match)

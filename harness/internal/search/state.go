@@ -35,8 +35,8 @@ type State struct {
 	// Known has the accepted failures, which KnownFile lists for the Case of the scenario's matrix.
 	Known           []known.Entry
 	KnownFile, Case string
-	// OlderNames has the Trial.Name for each fault that the file names in the older form. Known has only the new ones.
-	OlderNames map[string]string
+	// Respelled has the Trial.Name for each fault that the file has under one of its OtherNames. Known has only the former.
+	Respelled map[string]string
 	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and the
 	// result is saved for `accept`.
 	IsVariant, CanAccept bool
@@ -87,7 +87,9 @@ type Trial struct {
 	// Kind, Target and Text are those of report.SearchedFault. Site is the part of Text that describes the point.
 	Kind, Target, Text, Site string
 	// Name is that of plan.Planned, with a number if an earlier fault has it too.
-	Name string
+	Name known.Fault
+	// OtherNames are those of plan.Planned, numbered likewise. They matter only until the faults begin.
+	OtherNames []known.Fault `json:"-"`
 	// Predecessors has the names of the known faults that may have moved here, and MovedFrom those of them that excuse
 	// its failures: see moves.go.
 	Predecessors, MovedFrom []string `json:",omitempty"`

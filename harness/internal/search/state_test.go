@@ -28,7 +28,7 @@ func stateOf(entries []string, trials ...string) *State {
 	}
 	for i, each := range trials {
 		words := strings.SplitN(each, " ", 3)
-		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Name: words[0] + ": " + words[1], Names: []string{words[1]}}
+		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Name: known.Fault{Row: words[0], Place: words[1]}, Names: []string{words[1]}}
 		t.Run = runOf(words[2])
 		s.Trials = append(s.Trials, t)
 	}

@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/history"
 	"lostreply/harness/internal/faultkind"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -43,21 +44,29 @@ func (p Planned) String() string {
 	return text
 }
 
-// Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges of bank". Users
-// keep it in their files, so it has no wording of the fault table, and its form must not change.
-func (p Planned) Name() string {
-	site := p.Site()
-	if p.Operation.Kind == history.ServiceCall && !p.NamesService { // a known failure moves only within its service
-		site = strings.Replace(site, ", at "+p.Label(), ", at "+p.Label()+" of "+p.To, 1)
+// Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges of bank". It has no
+// wording of the fault table.
+func (p Planned) Name() known.Fault { return p.nameWith(true) }
+
+// OtherNames returns the further names by which a file may refer to the fault. Each index stands for one way to spell all
+// faults of a plan, so some may equal Name. An entry that was migrated from an older file lacks the service of its call.
+func (p Planned) OtherNames() []known.Fault { return []known.Fault{p.nameWith(false)} }
+
+func (p Planned) nameWith(hasService bool) known.Fault {
+	name := known.Fault{Row: string(p.FaultID), Program: p.Place.Program, Place: p.place()}
+	lacksService := p.Operation.Kind == history.ServiceCall && !p.NamesService
+	if hasService && lacksService { // a known failure moves only within its service
+		if rest, isCall := strings.CutPrefix(name.Place, p.Label()); isCall {
+			name.Place = p.Label() + " of " + p.To + rest
+		}
 	}
-	name := string(p.FaultID) + ": " + site
 	if due := p.workload.timer.due; due > 0 {
-		name += "; timer at " + yaml.DurationText(due.Round(time.Second))
+		name.Variation = "; timer at " + yaml.DurationText(due.Round(time.Second))
 	} else if p.workload.isReversed && p.PointKind != atSides {
-		name += "; swapped"
+		name.Variation = "; swapped"
 	}
 	if p.workload.after != nil {
-		name += "; after " + p.workload.after.Name()
+		name.Variation += "; after " + p.workload.after.nameWith(hasService).String()
 	}
 	return name
 }
@@ -98,6 +107,11 @@ func (pl *Plan) markQuick(all []Planned) {
 
 // Site describes the injection point for users, such as "worker, at commit of orders.status → paid".
 func (p Planned) Site() string {
+	return known.Fault{Program: p.Place.Program, Place: p.place()}.Point()
+}
+
+// place is the Site without the program.
+func (p Planned) place() string {
 	if p.PointKind == atInput {
 		return fmt.Sprint(p.Place.Names[0], " before ", p.step)
 	} else if p.PointKind == atInsert {
@@ -105,7 +119,7 @@ func (p Planned) Site() string {
 	} else if p.isAtWholeJob() {
 		return p.Place.Names[0]
 	}
-	return p.Place.Program + ", at " + p.Place.label
+	return p.Place.label
 }
 
 // StepText names the user's step during or after which the fault comes, with the first line of its YAML. It is empty for a
