@@ -116,9 +116,6 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 	if c.Time > 0 {
 		c.searches.Deadline = realtime.Now().Add(c.Time)
 	}
-	if err := search.ValidateSelection(slices.Concat(c.Only, c.Skip)); err != nil {
-		return usageError{err}
-	}
 	isForSearch := c.DryRun || c.Continue || c.Time > 0 || len(c.Only)+len(c.Skip) > 0
 	switch {
 	case c.Repeat < 1:

@@ -123,11 +123,10 @@ func (p *Plan) validateSelection() {
 			p.Problemf(place.At, "%s is a kind of fault: put it under only or skip", place.Value)
 		}
 		kind, _, hasKind := strings.Cut(place.Value, KindAtPoint)
-		if err := faultkind.CheckRenamed(kind); err != nil && hasKind {
-			p.Problemf(place.At, "%s", err)
-		}
 		if hasKind && slices.Contains(faultkind.Groups(), kind) {
 			p.Problemf(place.At, "%s selects several kinds, but only one may stand before `at`: list each", kind)
+		} else if hasKind && !strings.ContainsAny(kind, " *") { // a fault's name also has an "at": "deadlock: web, at commit"
+			p.problems.mustBeOneOf("kind of fault", yaml.Text{Value: kind, At: place.At}, faultkind.All())
 		}
 	}
 	if since := s.Faults.Since; since.Value != "" && !p.HasMark(since.Value) {
@@ -147,9 +146,7 @@ func (p *Plan) validateSelection() {
 
 // validateKind reports a name that is neither a kind of fault nor a group of kinds.
 func (p *Plan) validateKind(kind yaml.Text) {
-	if err := faultkind.CheckRenamed(kind.Value); err != nil {
-		p.Problemf(kind.At, "%s", err)
-	} else if kind.Value != "" || p.Decoded {
+	if kind.Value != "" || p.Decoded {
 		p.problems.mustBeOneOf("kind of fault", kind, append(faultkind.Groups(), faultkind.All()...))
 	}
 }

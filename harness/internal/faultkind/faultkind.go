@@ -2,10 +2,7 @@
 // loader of scenarios needs the list, and the table needs the loader.
 package faultkind
 
-import (
-	"fmt"
-	"slices"
-)
+import "slices"
 
 // Transient selects the kinds of all families. After those, a correct program can still finish its work.
 const Transient = "transient"
@@ -129,40 +126,6 @@ var Table = []Kind{
 	{"", LatePayment, LosesNothing, "The buyer pays hours later"},
 	{"", SecondCard, LosesNothing, "The buyer pays with a second card, after a decline"},
 	{"", SubscriptionChange, LosesNothing, "Stripe bills a subscription, or it is cancelled or not paid"},
-}
-
-// renamed has the present names of former kinds. The changelog has the same table.
-var renamed = map[string]string{
-	"killed": Crash, "deployment": SIGTERM,
-	"unavailable": ServiceError, "rate-limit": ServiceError, "one-fails": ServiceError,
-	"html-reply": MalformedReply, "truncated-stream": MalformedReply,
-	"deadlock": StoreError, "lock-timeout": StoreError, "read-fails": StoreError,
-	"outage": StoreOutage, "read-only": StoreOutage,
-	"idle-closed": IdleDisconnect,
-	"error-after": LostReply, "service-outage": LostReply, "timeout": NoReply, "slow-callee": ClientDisconnect,
-	"hang": Delay, "hold": Delay, "slow-connect": Delay, "late-webhook": Delay,
-	"slow": SlowJob, "slow-request": LockExpiry, "rebalance": Pause,
-	"redelivered": Duplicate, "overlap": WebhookRace, "sender-slow": LateCommit, "reordered": OutOfOrder,
-	"refused": PermanentError, "stored-error": StuckIdempotencyKey, "poison": PoisonJob, "abandoned": AbandonedFlow,
-	"early-webhook": WebhookDuringRequest,
-	"keys-lost":     RedisDataLoss, "declined": DeclinedPayment, "no-return": BuyerNeverReturns, "stripe": SubscriptionChange,
-}
-
-// Renamed returns the kind that has the faults of a former kind. It returns any other name unchanged.
-func Renamed(name string) string {
-	if kind, isFormer := renamed[name]; isFormer {
-		return kind
-	}
-	return name
-}
-
-// CheckRenamed returns an error that gives the present name if name is that of a former kind.
-func CheckRenamed(name string) error {
-	if kind, isFormer := renamed[name]; isFormer {
-		return fmt.Errorf("the faults of the former kind %s are now in %s, which may have others too: "+
-			"docs/reference/FAULTS.md lists its rows, and how to select or leave out one", name, kind)
-	}
-	return nil
 }
 
 // Of returns the kind with a name, or the zero Kind.

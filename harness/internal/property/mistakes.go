@@ -92,9 +92,6 @@ func (q Query) validateNames(system *scenario.System) error {
 	}
 	for _, column := range slices.Sorted(maps.Keys(valid)) {
 		for _, value := range q.textsComparedWith(column) {
-			if err := faultkind.CheckRenamed(value); err != nil && column == "kind" {
-				return err
-			}
 			if !slices.Contains(valid[column], value) {
 				return errors.New(yaml.Unknown(column, value, valid[column]))
 			}

@@ -36,18 +36,6 @@ func flagPatternsOf(words []string) []pattern {
 	return all
 }
 
-// ValidateSelection returns an error if a word of --only or --skip has the name of a former kind. It would match no point, and
-// so select other faults than intended.
-func ValidateSelection(words []string) error {
-	for _, word := range words {
-		kind, _, _ := strings.Cut(word, scenario.KindAtPoint)
-		if err := faultkind.CheckRenamed(kind); err != nil && word != scenario.StripeName { // that is also a service
-			return err
-		}
-	}
-	return nil
-}
-
 func patternsOf(words []string) (all []pattern) {
 	for _, word := range words {
 		kind, name, hasKind := strings.Cut(word, scenario.KindAtPoint)
