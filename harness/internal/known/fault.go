@@ -43,6 +43,12 @@ func (f Fault) Point() string {
 	return f.Program + ", at " + f.Place
 }
 
+// After returns the fault that precedes this one in its run, or false if it is the only one.
+func (f Fault) After() (first Fault, follows bool) {
+	_, name, follows := strings.Cut(f.Variation, "; after ")
+	return ParseFault(name), follows
+}
+
 // Verb returns the first word of the place, such as "commit" or "POST".
 func (f Fault) Verb() string {
 	verb, _, _ := strings.Cut(f.Place, " ")

@@ -145,7 +145,7 @@ func (s *State) reportStale() (lines []report.Entry) {
 		return nil
 	}
 	shapeOf := func(e known.Entry) string { return known.Value{Text: e.Was}.Shape(s.Start) }
-	stale := s.staleEntries()
+	stale := items.Without(s.staleEntries(), s.isDropped) // see reportDropped
 	for i, e := range stale {
 		isOfSameFailure := func(other known.Entry) bool {
 			return other.Check == e.Check && other.Reason == e.Reason && shapeOf(other) == shapeOf(e)
@@ -155,7 +155,7 @@ func (s *State) reportStale() (lines []report.Entry) {
 		}
 		own, all := items.Filter(stale, isOfSameFailure), items.Filter(s.Known, isOfSameFailure)
 		failsAnew := slices.ContainsFunc(s.groups(), func(g *group) bool { return g.known == nil && g.Check == e.Check })
-		mayRemain := slices.ContainsFunc(own, func(e known.Entry) bool { return e.IsFlaky || s.isLeftOut(e) })
+		mayRemain := slices.ContainsFunc(own, func(e known.Entry) bool { return e.IsFlaky || s.mayHaveLeftQuickSet(e) })
 		name := strings.TrimSuffix(fmt.Sprintf("%s was %s (%s)", e.Check, check.Shorten(e.Was), e.Reason), " ()")
 		line := report.Entry{Kind: report.Note, At: fmt.Sprintf("%s:%d", s.KnownFile, e.Line)}
 		if s.isComplete() && len(own) == len(all) && !failsAnew && !mayRemain {
@@ -174,10 +174,11 @@ func (s *State) reportStale() (lines []report.Entry) {
 	return lines
 }
 
-// isLeftOut reports whether the scenario no longer selects the fault of an entry, which says nothing about its bug.
-func (s *State) isLeftOut(e known.Entry) bool {
-	return slices.Contains(s.UnselectedKinds, kindOf(e)) ||
-		slices.ContainsFunc(s.Excluded, func(t *Trial) bool { return t.fault() == e.Fault })
+// mayHaveLeftQuickSet reports whether the bug of an entry whose fault is gone may now be under a fault that --quick leaves out.
+func (s *State) mayHaveLeftQuickSet(e known.Entry) bool {
+	owns := func(t *Trial) bool { return t.owns(e) }
+	hasKind := func(t *Trial) bool { return t.Kind == kindOf(e) }
+	return s.IsQuick && !slices.ContainsFunc(s.Trials, owns) && slices.ContainsFunc(s.Unselected, hasKind)
 }
 
 // kindOf returns the kind of an entry's fault, or the name of its row if the fault table has none such.
@@ -189,16 +190,13 @@ func kindOf(e known.Entry) string {
 	return id
 }
 
-// markKnownAsQuick adds the faults of known failures to a quick search. If a whole plan lacks one, its point may only
-// have a new name, so all faults of its kind are added. Otherwise its bug would look fixed.
+// markKnownAsQuick adds the known faults to a quick search, given a whole plan. If the point of one is gone, it adds the faults to
+// which that may have moved. More would turn a pull request red with failures that it has not caused.
 func (s *State) markKnownAsQuick(all []*Trial) {
-	for _, e := range s.Known {
-		own := items.Filter(all, func(t *Trial) bool { return t.fault() == e.Fault })
-		if len(own) == 0 {
-			own = items.Filter(all, func(t *Trial) bool { return t.Kind == kindOf(e) })
-		}
-		for _, t := range own {
-			t.IsQuick = true
+	for _, old := range s.knownFaults() {
+		isGone := isGone(old, all)
+		for _, t := range all {
+			t.IsQuick = t.IsQuick || t.Name == old || isGone && t.isNear(old)
 		}
 	}
 }

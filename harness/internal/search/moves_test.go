@@ -1,10 +1,12 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
 )
 
 // movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT", and
@@ -133,5 +135,72 @@ func TestMovesKeepTheirOrder(t *testing.T) {
 	s := movedState([]string{old, old + " (2nd time)"}, moved+" | users | [a]", moved+" (2nd time) | users | [a]")
 	if got := s.Result().Known.Rename; got[old] != moved {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestWhatAKnownFaultAddsToTheQuickSet(t *testing.T) {
+	plan := []string{
+		"deadlock: web, at update users.plan | users | passed",
+		"deadlock: web, at commit of new audit | audit users | passed",
+		"deadlock: web, at update codes | codes | passed",
+		"deadlock: worker, at update users.plan | users | passed",
+		"lock-timeout: web, at update users.plan | users | passed",
+		"lock-timeout: web, at delete users | users | passed",
+	}
+	for fault, want := range map[string][]int{
+		"deadlock: web, at update users.plan":  {0},
+		"deadlock: web, at update users.quota": {0, 1},
+		"deadlock: web, at delete users":       nil,
+		"deadlock: web, at update orders":      nil,
+		known.WithoutFault:                     nil,
+	} {
+		s := movedState([]string{fault}, plan...)
+		s.markKnownAsQuick(s.Trials)
+		var got []int
+		for i, trial := range s.Trials {
+			if trial.IsQuick {
+				got = append(got, i)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", fault, got, want)
+		}
+	}
+}
+
+func TestAKnownFaultThatIsLeftOutIsNotFixed(t *testing.T) {
+	const (
+		old   = "deadlock: web, at update users.quota"
+		first = "declined-call: web, at POST /pay of bank"
+	)
+	exclude := func(s *State, last *Trial) { s.Excluded = []*Trial{last} }
+	for name, row := range map[string]struct {
+		fault, last string
+		leaveOut    func(s *State, last *Trial)
+		note        string
+	}{
+		"its point":           {old, old + " | users", exclude, "`at` or `not_at` leaves out the known fault `" + old + "`:"},
+		"its new point":       {old, "deadlock: web, at commit of users | users", exclude, "which may now be at `commit of users`"},
+		"the fault before it": {old + "; after " + first, first + " | bank", exclude, "`at` or `not_at` leaves out"},
+		"its kind": {
+			old, old + " | users", func(s *State, _ *Trial) { s.UnselectedKinds = []string{"store-error"} }, "`only` or `skip` leaves out",
+		},
+		"in a narrowed search": {
+			old, old + " | users", func(s *State, last *Trial) { exclude(s, last); s.IsNarrowed = true }, "leaves out the known fault",
+		},
+		"--quick lacks another table": {
+			old, "deadlock: web, at update codes | codes", func(s *State, last *Trial) { s.IsQuick, s.Unselected = true, []*Trial{last} },
+			"1 of its 1 known faults no longer fail like that or are not injected",
+		},
+	} {
+		s := movedState([]string{row.fault}, "crash-after-commit: web, at insert log | log | passed", row.last+" | not run")
+		last := s.Trials[1]
+		s.Trials, last.MovedFrom = s.Trials[:1], last.Predecessors
+		row.leaveOut(s, last)
+		result := s.Result()
+		hasNote := slices.ContainsFunc(result.Entries, func(e report.Entry) bool { return strings.Contains(e.Text, row.note) })
+		if got := brief(result); got != "ok orders" || !hasNote {
+			t.Errorf("%s: got %s, and %+v", name, got, result.Entries)
+		}
 	}
 }

@@ -36,7 +36,7 @@ func (s *State) Result() report.Result {
 			count = result.Search.Size() + "; " + count
 		}
 		result.Entries = s.withCoverage(result.Entries)
-		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.inconclusive(), s.Problems, s.gaps())
+		result.Entries = slices.Concat(result.Entries, s.reportStale(), s.reportDropped(), s.inconclusive(), s.Problems, s.gaps())
 	}
 	if len(s.with(report.FaultFailed)) == 0 { // a shard that has passed has listed them, whatever the others have found
 		result.Entries = append(result.Entries, s.Unchecked...)

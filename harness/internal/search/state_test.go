@@ -362,14 +362,6 @@ func TestStoriesGoToDifferentPointsFirst(t *testing.T) {
 	}
 }
 
-func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
-	s := stateOf([]string{"pause p [a]", "deadlock old [a]"}, "pause p not run", "pause q not run", "store-error new not run")
-	s.markKnownAsQuick(s.Trials)
-	if got := fmt.Sprint(s.Trials[0].IsQuick, s.Trials[1].IsQuick, s.Trials[2].IsQuick); got != "true false true" {
-		t.Errorf("got %s", got)
-	}
-}
-
 func TestResultListsWhatIsLeftOut(t *testing.T) {
 	s := stateOf(nil, "crash excluded not run", "crash slow not run", "crash skipped not run", "crash joined passed")
 	s.IsQuick, s.Trials[2].IsQuick = true, true
