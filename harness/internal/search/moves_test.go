@@ -1,13 +1,16 @@
 package search
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
 	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/report"
 )
 
-// movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT".
+// movedState returns a search whose known faults have the value [a]. Each trial is "ROW: SITE | DATA | RESULT", and
+// then its other names.
 func movedState(faults []string, trials ...string) *State {
 	s := stateOf(nil)
 	for _, fault := range faults {
@@ -15,10 +18,13 @@ func movedState(faults []string, trials ...string) *State {
 	}
 	for _, each := range trials {
 		parts := strings.Split(each, " | ")
-		entry := known.Entry{Fault: parts[0]}
+		name := known.ParseFault(parts[0])
 		t := &Trial{
-			ID: each, Name: parts[0], Kind: kindOf(entry), Site: entry.Point(), Text: entry.Point() + ": a wording",
-			Names: []string{entry.Point()}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+			ID: each, Name: name, Kind: kindOf(known.Entry{Fault: parts[0]}),
+			Names: []string{name.Place}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+		}
+		for _, other := range parts[3:] {
+			t.OtherNames = append(t.OtherNames, known.ParseFault(other))
 		}
 		s.Trials = append(s.Trials, t)
 	}
@@ -40,9 +46,13 @@ func TestKnownFaultsMove(t *testing.T) {
 		state *State
 		want  string
 	}{
-		"a further table":      {movedState(one, moved), green},
-		"the older form":       {movedState([]string{"killed: web, at commit of users.quota: a wording"}, old+" | users | [a]"), green},
-		"the older form moves": {movedState([]string{"killed: web, at commit of users.quota: a wording"}, moved), green},
+		"a further table": {movedState(one, moved), green},
+		"another spelling": {
+			movedState([]string{"crash-after-call: web, at POST /send"}, mail[0]+" | mail | [a] | crash-after-call: web, at POST /send"), green,
+		},
+		"a state that is spelled like a table": {
+			movedState([]string{"crash-after-commit: web, at commit of orders.status → audit"}, moved), red,
+		},
 		"one more": {
 			movedState(one, moved, "crash-after-commit: web, at commit of users.plan | users | [a]"),
 			"known orders [a] ×1; FAIL orders [a] ×1",
@@ -125,5 +135,72 @@ func TestMovesKeepTheirOrder(t *testing.T) {
 	s := movedState([]string{old, old + " (2nd time)"}, moved+" | users | [a]", moved+" (2nd time) | users | [a]")
 	if got := s.Result().Known.Rename; got[old] != moved {
 		t.Errorf("got %v", got)
+	}
+}
+
+func TestWhatAKnownFaultAddsToTheQuickSet(t *testing.T) {
+	plan := []string{
+		"deadlock: web, at update users.plan | users | passed",
+		"deadlock: web, at commit of new audit | audit users | passed",
+		"deadlock: web, at update codes | codes | passed",
+		"deadlock: worker, at update users.plan | users | passed",
+		"lock-timeout: web, at update users.plan | users | passed",
+		"lock-timeout: web, at delete users | users | passed",
+	}
+	for fault, want := range map[string][]int{
+		"deadlock: web, at update users.plan":  {0},
+		"deadlock: web, at update users.quota": {0, 1},
+		"deadlock: web, at delete users":       nil,
+		"deadlock: web, at update orders":      nil,
+		known.WithoutFault:                     nil,
+	} {
+		s := movedState([]string{fault}, plan...)
+		s.markKnownAsQuick(s.Trials)
+		var got []int
+		for i, trial := range s.Trials {
+			if trial.IsQuick {
+				got = append(got, i)
+			}
+		}
+		if !slices.Equal(got, want) {
+			t.Errorf("%s: got %v, want %v", fault, got, want)
+		}
+	}
+}
+
+func TestAKnownFaultThatIsLeftOutIsNotFixed(t *testing.T) {
+	const (
+		old   = "deadlock: web, at update users.quota"
+		first = "declined-call: web, at POST /pay of bank"
+	)
+	exclude := func(s *State, last *Trial) { s.Excluded = []*Trial{last} }
+	for name, row := range map[string]struct {
+		fault, last string
+		leaveOut    func(s *State, last *Trial)
+		note        string
+	}{
+		"its point":           {old, old + " | users", exclude, "`at` or `not_at` leaves out the known fault `" + old + "`:"},
+		"its new point":       {old, "deadlock: web, at commit of users | users", exclude, "which may now be at `commit of users`"},
+		"the fault before it": {old + "; after " + first, first + " | bank", exclude, "`at` or `not_at` leaves out"},
+		"its kind": {
+			old, old + " | users", func(s *State, _ *Trial) { s.UnselectedKinds = []string{"store-error"} }, "`only` or `skip` leaves out",
+		},
+		"in a narrowed search": {
+			old, old + " | users", func(s *State, last *Trial) { exclude(s, last); s.IsNarrowed = true }, "leaves out the known fault",
+		},
+		"--quick lacks another table": {
+			old, "deadlock: web, at update codes | codes", func(s *State, last *Trial) { s.IsQuick, s.Unselected = true, []*Trial{last} },
+			"1 of its 1 known faults no longer fail like that or are not injected",
+		},
+	} {
+		s := movedState([]string{row.fault}, "crash-after-commit: web, at insert log | log | passed", row.last+" | not run")
+		last := s.Trials[1]
+		s.Trials, last.MovedFrom = s.Trials[:1], last.Predecessors
+		row.leaveOut(s, last)
+		result := s.Result()
+		hasNote := slices.ContainsFunc(result.Entries, func(e report.Entry) bool { return strings.Contains(e.Text, row.note) })
+		if got := brief(result); got != "ok orders" || !hasNote {
+			t.Errorf("%s: got %s, and %+v", name, got, result.Entries)
+		}
 	}
 }

@@ -28,7 +28,7 @@ func stateOf(entries []string, trials ...string) *State {
 	}
 	for i, each := range trials {
 		words := strings.SplitN(each, " ", 3)
-		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Name: words[0] + ": " + words[1], Names: []string{words[1]}}
+		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Name: known.Fault{Row: words[0], Place: words[1]}, Names: []string{words[1]}}
 		t.Run = runOf(words[2])
 		s.Trials = append(s.Trials, t)
 	}
@@ -359,14 +359,6 @@ func TestStoriesGoToDifferentPointsFirst(t *testing.T) {
 	s := stateOf(nil, append(trials, "crash p [other]", "crash q [other]")...)
 	if shown := s.shown(); len(shown) != maxStories || shown[len(shown)-1].Text != "q" {
 		t.Errorf("the last of %d stories is at %s", len(shown), shown[len(shown)-1].Text)
-	}
-}
-
-func TestAKnownFailureStaysInAQuickSearchWhenItsPointIsRenamed(t *testing.T) {
-	s := stateOf([]string{"pause p [a]", "deadlock old [a]"}, "pause p not run", "pause q not run", "store-error new not run")
-	s.markKnownAsQuick(s.Trials)
-	if got := fmt.Sprint(s.Trials[0].IsQuick, s.Trials[1].IsQuick, s.Trials[2].IsQuick); got != "true false true" {
-		t.Errorf("got %s", got)
 	}
 }
 
