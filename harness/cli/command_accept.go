@@ -211,6 +211,7 @@ func scenarioOf(r report.Result) (_ *scenario.Scenario, cases []string, _ error)
 		return nil, nil, fmt.Errorf("that run of %s had --variant %s, whose failures can't be accepted: first run %s",
 			r.Scenario, r.Variant, again)
 	}
+	suite.Scenarios[at].Day = r.Day.Time()
 	return suite.Scenarios[at], cases, nil
 }
 

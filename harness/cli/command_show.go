@@ -50,6 +50,7 @@ func (c *showCommand) Run(ctx context.Context) error {
 	if s := chosen.scenarios[0]; c.Fault != "" && s.Faults == nil {
 		return usageError{fmt.Errorf("--fault is for a search, and %s has no key `faults`", s.File)}
 	}
+	chosen.scenarios[0].Day = dayOfLastRun(chosen.scenarios[0])
 	var result report.Result
 	if _, err := c.runScenarios(ctx, chosen, func(r report.Result) { result = r }); err != nil {
 		return err

@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"lostreply"
 	"lostreply/harness/history"
@@ -106,6 +107,17 @@ func lastResultsOf(files []string) (all []report.Result, _ error) {
 		return nil, fmt.Errorf("%s has not run on this machine yet: first run it, or name the report of a CI run", files[0])
 	}
 	return all, nil
+}
+
+// dayOfLastRun returns the day on which the last run of a scenario began, or zero if that is unknown.
+func dayOfLastRun(s *scenario.Scenario) time.Time {
+	results, _ := lastResultsOf([]string{s.File})
+	for _, r := range results {
+		if r.Scenario == s.Name() && r.Version == s.Version {
+			return r.Day.Time()
+		}
+	}
+	return time.Time{}
 }
 
 // savedResultsBelow returns the results in a JSON report, or in the files that --out has written to a directory.

@@ -44,11 +44,6 @@ func (f *runFlags) runScenarios(
 	ctx context.Context, chosen selected, onResult func(report.Result),
 ) (reported int, err error) {
 	err = f.withRunner(ctx, chosen.scenarios, func(tests *search.Runner, view *overview) error {
-		if f.searches.Continue {
-			if err := checkContinue(ctx, tests, chosen.scenarios); err != nil {
-				return err
-			}
-		}
 		run := func(s *scenario.Scenario) report.Result { return tests.Run(ctx, s) }
 		reported = runner.RunScenarios(ctx, chosen.scenarios, scenariosAtOnce(f.Parallel), run, view.update, onResult)
 		return nil
@@ -69,16 +64,22 @@ func (f *runFlags) withRunner(
 		return err
 	}
 	defer func() { err = errors.Join(err, shared.Close(context.WithoutCancel(ctx))) }()
+	view := &overview{total: len(scenarios), onFailure: f.searches.OnFailure}
+	options := f.searches
+	options.Progress = view.updateSearch
+	tests := search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options)
+	if options.Continue { // before the setup, which runs on the day of the search
+		if err := checkContinue(ctx, tests, scenarios); err != nil {
+			return err
+		}
+	}
 	if err := shared.Prepare(ctx, scenarios); err != nil {
 		if ctx.Err() != nil {
 			return context.Canceled
 		}
 		return err
 	}
-	view := &overview{total: len(scenarios), onFailure: f.searches.OnFailure}
-	options := f.searches
-	options.Progress = view.updateSearch
-	err = use(search.NewRunner(shared, runner.NewLimiter(f.Parallel, runtime.GOMAXPROCS(0)), options), view)
+	err = use(tests, view)
 	progress.show("")
 	if f.Keep && err == nil {
 		waitForInterrupt(ctx, shared)
@@ -89,7 +90,7 @@ func (f *runFlags) withRunner(
 // checkContinue refuses to continue a search whose files have changed.
 func checkContinue(ctx context.Context, tests *search.Runner, scenarios []*scenario.Scenario) error {
 	for _, s := range items.Filter(scenarios, isSearch) {
-		if hasBegun, err := tests.CanContinue(ctx, s); err != nil {
+		if hasBegun, err := tests.Resume(ctx, s); err != nil {
 			return usageError{err}
 		} else if !hasBegun {
 			logToStderr("--continue: " + s.Name() + " has not run with these flags yet, so it starts from the beginning")

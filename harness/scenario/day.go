@@ -9,19 +9,19 @@ import (
 	"lostreply/harness/realtime"
 )
 
-// todayVariable names the environment variable that replaces today's date, to repeat the runs of another day.
-const todayVariable = "LOSTREPLY_TODAY"
+// TodayVariable names the environment variable that replaces today's date, to repeat the runs of another day.
+const TodayVariable = "LOSTREPLY_TODAY"
 
 // today is the same for all runs of a command, also of one that lasts beyond midnight.
 var today = sync.OnceValues(func() (time.Time, error) {
-	text := os.Getenv(todayVariable)
+	text := os.Getenv(TodayVariable)
 	if text == "" {
 		return realtime.Now().UTC(), nil
 	}
 	day, err := time.Parse(time.DateOnly, text)
 	if err != nil || day.Before(firstDate) || day.After(lastDate) {
 		return time.Time{}, fmt.Errorf("%s=%s: expected a date such as 2028-06-14, between the years %d and %d",
-			todayVariable, text, firstDate.Year(), lastDate.Year())
+			TodayVariable, text, firstDate.Year(), lastDate.Year())
 	}
 	return day, nil
 })

@@ -32,7 +32,7 @@ type Addition struct {
 }
 
 // Value returns Was as the value of a run.
-func (a Addition) Value() Value { return Value{Text: a.Was, IsUnordered: a.IsUnordered} }
+func (a Addition) Value() Value { return Value{Text: a.Was, IsUnordered: a.IsUnordered, Day: a.Day} }
 
 // Choice is what the user has said to accept.
 type Choice struct {
@@ -56,9 +56,9 @@ func (c Choice) Selects(a Addition) bool {
 func (c Changes) Split(entries []Entry, choice Choice) (pending []Addition, rest Changes) {
 	rest.Remove, rest.Rename = c.Remove, c.Rename
 	for _, a := range c.Add {
-		covers := func(e Entry) bool { return e.hasSubjectOf(a.Entry) && a.Value().Matches(e.Was) }
+		covers := func(e Entry) bool { return e.hasSubjectOf(a.Entry) && a.Value().Matches(e) }
 		if at := slices.IndexFunc(entries, covers); at >= 0 {
-			a.Was = entries[at].Was
+			a.Was, a.Day = entries[at].Was, entries[at].Day
 		} else if choice.Selects(a) {
 			pending = append(pending, a)
 			continue
@@ -72,7 +72,9 @@ func (e Entry) hasSubjectOf(other Entry) bool {
 	return e.Case == other.Case && e.Check == other.Check && e.Fault == other.Fault
 }
 
-func (e Entry) isSame(other Entry) bool { return e.hasSubjectOf(other) && e.Was == other.Was }
+func (e Entry) isSame(other Entry) bool {
+	return e.hasSubjectOf(other) && e.Was == other.Was && e.Day == other.Day
+}
 
 // Renamed returns a copy of the entries, in which those of one case have the new names of their faults.
 func (c Changes) Renamed(entries []Entry, matrixCase string) []Entry {

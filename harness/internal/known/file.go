@@ -1,8 +1,8 @@
 // Package known keeps the failures that a user has accepted, in a file beside the scenario. It runs nothing.
 //
 // file.go reads and writes that file, and changes.go applies the result of a run to it. fault.go has the names of faults,
-// and older.go migrates those of older files. value.go says when a failure has an accepted value. Package search decides
-// which entries a run adds and removes.
+// and older.go migrates those of older files. value.go and dates.go say when a failure has an accepted value. Package
+// search decides which entries a run adds and removes.
 package known
 
 import (
@@ -40,6 +40,8 @@ type Entry struct {
 	Check string `json:"check"`
 	// Was is the check's value, in the form that [Masked] returns.
 	Was string `json:"was"`
+	// Day is that of the Value.
+	Day Day `json:"day,omitempty"`
 	// Fault is WithoutFault, or the name of a [Fault].
 	Fault  string `json:"fault"`
 	Reason string `json:"reason,omitempty"`
@@ -55,6 +57,7 @@ type document struct {
 		Case   string      `key:"case" doc:"The combination of the matrix."`
 		Check  string      `key:"check,required" doc:"The check's title."`
 		Was    string      `key:"was,required" doc:"Its actual value."`
+		Day    string      `key:"day" pattern:"^\\d{4}-\\d\\d-\\d\\d$" doc:"The day on which that run began, from which the dates in the value count."`
 		Reason string      `key:"reason" doc:"Why it is accepted."`
 		Faults []yaml.Text `key:"faults" doc:"The faults under which it fails."`
 		Flaky  []yaml.Text `key:"flaky" doc:"Those under which it fails by chance."`
@@ -96,7 +99,7 @@ func parse(file string, text []byte) (entries []Entry, _ yaml.Problems) {
 	for _, each := range d.Known {
 		for i, fault := range slices.Concat(each.Faults, each.Flaky) {
 			entries = append(entries, Entry{
-				Case: each.Case, Check: each.Check, Was: each.Was, Reason: each.Reason,
+				Case: each.Case, Check: each.Check, Was: each.Was, Day: Day(each.Day), Reason: each.Reason,
 				Fault: migrated(fault.Value), IsFlaky: i >= len(each.Faults), Line: fault.At.Line,
 			})
 		}
@@ -109,7 +112,9 @@ const header = "# The accepted failures of the scenario beside this file. Any ot
 
 // compareFailures orders entries by all that they share with the others of their item in the file.
 func compareFailures(a, b Entry) int {
-	return slices.Compare([]string{a.Case, a.Check, a.Reason, a.Was}, []string{b.Case, b.Check, b.Reason, b.Was})
+	return slices.Compare(
+		[]string{a.Case, a.Check, a.Reason, a.Was, string(a.Day)}, []string{b.Case, b.Check, b.Reason, b.Was, string(b.Day)},
+	)
 }
 
 func (e Entry) list() string {
@@ -132,7 +137,10 @@ func format(entries []Entry) []byte {
 			if e.Case != "" {
 				text = fmt.Appendf(text, "    case: %s\n", quoted(e.Case))
 			}
-			if text = fmt.Appendf(text, "    was: %s\n", quoted(e.Was)); e.Reason != "" {
+			if text = fmt.Appendf(text, "    was: %s\n", quoted(e.Was)); e.Day != "" {
+				text = fmt.Appendf(text, "    day: %s\n", quoted(string(e.Day)))
+			}
+			if e.Reason != "" {
 				text = fmt.Appendf(text, "    reason: %s\n", quoted(e.Reason))
 			}
 		}

@@ -14,7 +14,7 @@ var start = time.Date(2027, 1, 12, 23, 50, 0, 0, time.UTC)
 // valuesOf returns the values of several runs. Those of rows with columns are unordered.
 func valuesOf(texts string) (values []Value) {
 	for text := range strings.SplitSeq(texts, " | ") {
-		values = append(values, ValueOf(text, strings.HasPrefix(text, "[{"), start))
+		values = append(values, ValueOf(text, strings.HasPrefix(text, "[{"), start, firstDay))
 	}
 	return values
 }
@@ -58,7 +58,7 @@ func TestMasked(t *testing.T) {
 		if got != row.want {
 			t.Errorf("%s: got %s, want %s", row.runs, got, row.want)
 		}
-		if !runs[0].Matches(got) || !valuesOf(row.also)[0].Matches(got) || valuesOf(row.not)[0].Matches(got) {
+		if !runs[0].Matches(Entry{Was: got}) || !valuesOf(row.also)[0].Matches(Entry{Was: got}) || valuesOf(row.not)[0].Matches(Entry{Was: got}) {
 			t.Errorf("%s must match its own run and %s, but not %s", got, row.also, row.not)
 		}
 	}
@@ -66,7 +66,7 @@ func TestMasked(t *testing.T) {
 
 func TestAHugeValueIsAChecksum(t *testing.T) {
 	runs := valuesOf("[{" + strings.Repeat("a: 1}, {", 10_000) + "a: 2}] | [{" + strings.Repeat("a: 1}, {", 10_000) + "a: 3}]")
-	if was := runs[0].Masked(runs[1:]); !strings.HasPrefix(was, "10001 rows") || !runs[0].Matches(was) || runs[1].Matches(was) {
+	if was := runs[0].Masked(runs[1:]); !strings.HasPrefix(was, "10001 rows") || !runs[0].Matches(Entry{Was: was}) || runs[1].Matches(Entry{Was: was}) {
 		t.Errorf("got %.80s", was)
 	}
 }
@@ -87,10 +87,10 @@ func FuzzValue(f *testing.F) {
 	f.Add(`[{a: "x\"", id: 1}, [2]]`, `[{a: "y", id: 2}, [3]]`, true)
 	f.Add("it's\n2027-01-13 00:00:00", "é", false)
 	f.Fuzz(func(t *testing.T, text, other string, isUnordered bool) {
-		v := ValueOf(text, isUnordered, start)
-		was := v.Masked([]Value{ValueOf(other, isUnordered, start)})
+		v := ValueOf(text, isUnordered, start, firstDay)
+		was := v.Masked([]Value{ValueOf(other, isUnordered, start, firstDay)})
 		v.Shape(start)
-		v.Matches(other)
+		v.Matches(Entry{Was: other})
 		entries, problems := parse("a.known", format([]Entry{{Check: "c", Was: was, Fault: "f"}}))
 		if len(problems) > 0 || entries[0].Was != was {
 			t.Errorf("%q is read as %v: %v", was, entries, problems)

@@ -17,6 +17,8 @@ type Value struct {
 	Text string
 	// IsUnordered is true if Text is a list of rows in no particular order.
 	IsUnordered bool `json:",omitempty"`
+	// Day is the day from which the dates in Text count.
+	Day Day `json:",omitempty"`
 }
 
 // The masks in an accepted value.
@@ -48,8 +50,8 @@ const (
 )
 
 // ValueOf returns the value of a check in a run that has begun at start. It drops seconds, in which two runs may agree
-// by chance while a third does not.
-func ValueOf(text string, isUnordered bool, start time.Time) Value {
+// by chance while a third does not. day is empty if the scenario fixes the date of that start.
+func ValueOf(text string, isUnordered bool, start time.Time, day Day) Value {
 	text = unixTime.ReplaceAllStringFunc(strings.ToValidUTF8(text, "?"), func(number string) string {
 		count, _ := strconv.ParseInt(unixTime.FindStringSubmatch(number)[1], 10, 64)
 		if at := time.Unix(count, 0); at.Sub(start).Abs() < nearStart {
@@ -57,14 +59,25 @@ func ValueOf(text string, isUnordered bool, start time.Time) Value {
 		}
 		return number
 	})
-	v := Value{longWord.ReplaceAllString(seconds.ReplaceAllString(text, "$1"), "$1"), isUnordered}
+	v := Value{longWord.ReplaceAllString(seconds.ReplaceAllString(text, "$1"), "$1"), isUnordered, ""}
+	if day != "" && hasDate(v.Text, day.Time()) {
+		v.Day = day
+	}
 	rows := v.rows()
 	if v.Text = v.join(rows); len(rows) > maxRows || len(v.Text) > maxLength {
 		// The checksum has spaces, so that no part of it looks like an ID.
-		sum := sha256.Sum256([]byte(v.Text))
+		sum := sha256.Sum256([]byte(v.textOn(firstDay)))
 		return Value{Text: fmt.Sprintf("%d rows with the checksum % x", len(rows), sum[:6])}
 	}
 	return v
+}
+
+// textOn returns the text as a run would have had it that has begun on another day.
+func (v Value) textOn(day Day) string {
+	if v.Day == "" {
+		return v.Text
+	}
+	return move{v.Day.Time(), day.Time()}.apply(v.Text)
 }
 
 // WithoutTimes masks all times. A run that begins at the current time can't repeat them.
@@ -106,11 +119,17 @@ func (v Value) join(rows []string) string {
 	return "[" + strings.Join(rows, ", ") + "]"
 }
 
-// Matches reports whether v equals the accepted value was, as [Value.Masked] returns it. There, <id> stands for any word
-// but a missing value, and <time> for any time. Unordered rows match one to one, in any order.
-func (v Value) Matches(was string) bool {
+// Matches reports whether v equals the accepted value of an entry, as [Value.Masked] returns it. There, <id> stands for any
+// word but a missing value, and <time> for any time. Dates count from the entry's Day. Unordered rows match one to one, in
+// any order.
+func (v Value) Matches(e Entry) bool {
+	m := v.moveTo(e.Day)
+	return v.matches(e.Was, m) || v.Day != "" && v.matches(m.respell(e.Was), m)
+}
+
+func (v Value) matches(was string, m move) bool {
 	if !v.IsUnordered {
-		return matcherOf(was)(v.Text)
+		return matcherOf(was, m)(v.Text)
 	}
 	rows, patterns := v.rows(), Value{Text: was}.rows()
 	if len(rows) != len(patterns) {
@@ -118,7 +137,7 @@ func (v Value) Matches(was string) bool {
 	}
 	var matchers []func(string) bool
 	for _, pattern := range patterns {
-		matchers = append(matchers, matcherOf(pattern))
+		matchers = append(matchers, matcherOf(pattern, m))
 	}
 	// A row may match several patterns, so this finds a bipartite matching by augmenting paths.
 	owners := slices.Repeat([]int{-1}, len(rows))
@@ -142,16 +161,31 @@ func (v Value) Matches(was string) bool {
 	return true
 }
 
-// matcherOf returns a function that compares a text with one that has masks. A mask never stands for a missing value.
-func matcherOf(was string) func(string) bool {
-	masks := strings.NewReplacer(idMask, "("+wordPattern+")", timeMask, timePattern)
-	if masks.Replace(was) == was {
+// variable matches the parts of an accepted value that need not be equal in a run.
+var variable = regexp.MustCompile(idMask + "|" + timeMask + "|" + timePattern)
+
+// matcherOf returns a function that compares a text with one that has masks and dates. A mask never stands for a missing
+// value.
+func matcherOf(was string, m move) func(string) bool {
+	parts := variable.FindAllString(was, -1)
+	if len(parts) == 0 {
 		return func(text string) bool { return text == was }
 	}
-	pattern := regexp.MustCompile("^" + masks.Replace(regexp.QuoteMeta(strings.ToValidUTF8(was, "?"))) + "$")
+	expression := "^"
+	for i, literal := range variable.Split(strings.ToValidUTF8(was, "?"), -1) {
+		expression += regexp.QuoteMeta(literal)
+		if i < len(parts) && parts[i] == idMask {
+			expression += "(" + wordPattern + ")"
+		} else if i < len(parts) {
+			expression += "(" + timePattern + ")"
+		}
+	}
+	pattern := regexp.MustCompile(expression + "$")
 	return func(text string) bool {
 		match := pattern.FindStringSubmatch(text)
-		return match != nil && !slices.ContainsFunc(match[1:], isMissing)
+		return match != nil && slices.EqualFunc(parts, match[1:], func(part, actual string) bool {
+			return !isMissing(actual) && (part == idMask || part == timeMask || m.explains(part, actual))
+		})
 	}
 }
 
@@ -171,6 +205,9 @@ func (v Value) Masked(others []Value) string {
 		own := token.FindAllString(row, -1)
 		var counterparts [][]string
 		for _, other := range others {
+			if v.Day != "" { // a joined search has the runs of several weeks
+				other.Text = other.textOn(v.Day)
+			}
 			candidates := other.rows()
 			if !v.IsUnordered {
 				candidates = candidates[min(i, len(candidates)):min(i+1, len(candidates))]
@@ -332,6 +369,7 @@ func looksRandom(text string) bool {
 // Shape returns a text that is equal for the values of what is probably one bug. It guesses which words are IDs, and
 // so only groups the failures for display. It keeps a date only if that is not among the first two days from start.
 func (v Value) Shape(start time.Time) string {
+	v.Text = v.textOn(DayOf(start)) // the shards of a search may have begun in different weeks
 	rows := v.rows()
 	for i, row := range rows {
 		tokens := token.FindAllString(row, -1)

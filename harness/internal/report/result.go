@@ -76,10 +76,12 @@ type Result struct {
 	// Version is a hash of what the scenario does and checks: see scenario.Scenario.
 	Version string `json:"scenario_version,omitempty"`
 	// Build is the lostreply.Build that has made the result. Only the commands set it.
-	Build   string   `json:"lostreply_build,omitempty"`
-	Variant string   `json:"variant,omitempty"`
-	File    string   `json:"file"`
-	Limits  []string `json:"limits,omitempty"`
+	Build   string `json:"lostreply_build,omitempty"`
+	Variant string `json:"variant,omitempty"`
+	// Day is the day on which its runs began, if lostreply has chosen it.
+	Day    known.Day `json:"day,omitempty"`
+	File   string    `json:"file"`
+	Limits []string  `json:"limits,omitempty"`
 
 	Verdict check.Verdict `json:"verdict"`
 	// Skipped says why the scenario did not run; empty if it ran.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/prepare"
@@ -45,7 +46,7 @@ type Hooks struct {
 func NewResult(shared *prepare.Shared, s *scenario.Scenario) report.Result {
 	return report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
-		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1,
+		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1, Day: known.DayOf(s.DayOfRuns()),
 	}
 }
 

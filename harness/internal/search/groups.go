@@ -56,7 +56,8 @@ func (s *State) groups() (all []*group) {
 			own := key{line: f.Line}
 			if len(s.entriesFor(t, f)) > 0 {
 				g.known = s.entriesFor(t, f)[0]
-				own.isKnown, own.reason, value.Text = true, g.known.Reason, g.known.Was
+				own.isKnown, own.reason = true, g.known.Reason
+				value.Text, value.Day = g.known.Was, g.known.Day
 			}
 			g.shape = value.Shape(s.Start)
 			if own.shape = g.shape; byKey[own] == nil {

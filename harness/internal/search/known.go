@@ -57,7 +57,7 @@ func (s *State) holdsUnderFault(run Run) bool {
 }
 
 // is reports whether a failure has the check and the value of an entry.
-func (f Failure) is(e known.Entry) bool { return f.Check == e.Check && f.Value.Matches(e.Was) }
+func (f Failure) is(e known.Entry) bool { return f.Check == e.Check && f.Value.Matches(e) }
 
 // hasNewFailure reports whether a run of a trial has a failure that is not known.
 func (s *State) hasNewFailure(t *Trial, run Run) bool {
@@ -74,7 +74,9 @@ func (s *State) changes() *known.Changes {
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
 			for _, each := range g.members {
-				entry := known.Entry{Case: s.Case, Check: each.Check, Was: each.Value.Text, Fault: each.trial.fault()}
+				entry := known.Entry{
+					Case: s.Case, Check: each.Check, Was: each.Value.Text, Day: each.Value.Day, Fault: each.trial.fault(),
+				}
 				alike := s.entriesLike(each.Failure)
 				ofKind := items.Filter(alike, func(e known.Entry) bool { return kindOf(e) == each.trial.Kind })
 				if len(ofKind) > 0 {
@@ -144,7 +146,7 @@ func (s *State) reportStale() (lines []report.Entry) {
 	if s.IsVariant { // a variant's code may lack the bug, or hide it
 		return nil
 	}
-	shapeOf := func(e known.Entry) string { return known.Value{Text: e.Was}.Shape(s.Start) }
+	shapeOf := func(e known.Entry) string { return known.Value{Text: e.Was, Day: e.Day}.Shape(s.Start) }
 	stale := items.Without(s.staleEntries(), s.isDropped) // see reportDropped
 	for i, e := range stale {
 		isOfSameFailure := func(other known.Entry) bool {

@@ -65,7 +65,7 @@ func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, proble
 			run.Vacuous = append(run.Vacuous, Vacuity{id, entry.Line.Vacuous})
 		case isPassed(entry):
 		case entry.Kind == report.Check && entry.Line.Verdict == check.Fail && id.Check >= firstCheck:
-			value := known.ValueOf(entry.Line.Value, entry.Line.HasViolations, s.Start)
+			value := known.ValueOf(entry.Line.Value, entry.Line.HasViolations, s.Start, s.Header.Day)
 			run.Failures = append(run.Failures, Failure{Line: id, Check: s.nameOf(id, ids), Value: value, Entry: entry})
 		case entry.Kind == report.Check, entry.Kind == report.Inconclusive:
 			problems = append(problems, entry)

@@ -116,7 +116,7 @@ func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result 
 	for _, each := range seen {
 		entries := items.Filter(entriesOf(runs), func(e known.Entry) bool { return e.Check == each.Check })
 		recurs := slices.ContainsFunc(entries, func(e known.Entry) bool {
-			return each.Value().Matches(e.Was) && slices.ContainsFunc(runs[1:], func(r Run) bool { return r.has(e) })
+			return each.Value().Matches(e) && slices.ContainsFunc(runs[1:], func(r Run) bool { return r.has(e) })
 		})
 		if !recurs && (!isFlaky || each.LacksTimers) {
 			each.IsRefused = true
@@ -125,7 +125,7 @@ func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result 
 			continue
 		}
 		for _, e := range entries {
-			each.Was, each.IsFlaky = e.Was, e.IsFlaky
+			each.Was, each.Day, each.IsFlaky = e.Was, e.Day, e.IsFlaky
 			result.Add = append(result.Add, each)
 		}
 	}
@@ -150,7 +150,7 @@ func refusal(seen known.Addition, last Run) string {
 	return text + ". Are the programs and their environment still the same? Then it is flaky: use --flaky"
 }
 
-// entriesOf returns the Check, Was and IsFlaky of the different failures in several runs of one fault.
+// entriesOf returns the Check, Was, Day and IsFlaky of the different failures in several runs of one fault.
 func entriesOf(runs []Run) (all []known.Entry) {
 	for i, run := range runs {
 		for _, f := range run.Failures {
@@ -163,7 +163,7 @@ func entriesOf(runs []Run) (all []known.Entry) {
 					others = append(others, values[0])
 				}
 			}
-			entry := known.Entry{Check: f.Check, Was: f.Value.Masked(others)}
+			entry := known.Entry{Check: f.Check, Was: f.Value.Masked(others), Day: f.Value.Day}
 			entry.IsFlaky = slices.ContainsFunc(runs, func(r Run) bool { return !r.has(entry) })
 			all = append(all, entry)
 		}

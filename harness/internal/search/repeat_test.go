@@ -33,7 +33,7 @@ func TestRepeats(t *testing.T) {
 		next := func() Run {
 			run := runOf(left[0])
 			for i := range run.Failures {
-				run.Failures[i].Value = known.ValueOf(left[0], false, time.Time{})
+				run.Failures[i].Value = known.ValueOf(left[0], false, time.Time{}, "")
 			}
 			left = left[1:]
 			return run

@@ -47,7 +47,7 @@ type Options struct {
 	SavesCheckpoints bool
 	// Build is the lostreply.Build of this binary. Continue refuses the checkpoint of another one.
 	Build string
-	// Continue leaves out the faults that the last search with these options has run. Call Runner.CanContinue first.
+	// Continue leaves out the faults that the last search with these options has run. Call Runner.Resume first.
 	Continue bool
 
 	// Progress is called from any goroutine when a search begins, when it has planned its faults, and
@@ -88,10 +88,11 @@ func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options)
 	return &Runner{shared: shared, limiter: limiter, options: options, stopped: stopped, stop: stop}
 }
 
-// CanContinue reports whether an earlier search of a scenario has left a checkpoint. The error wraps ErrChanged if
-// something that its outcomes depend on has changed since.
-func (r *Runner) CanContinue(ctx context.Context, s *scenario.Scenario) (bool, error) {
+// Resume reports whether an earlier search of a scenario has left a checkpoint, and gives the scenario the day of that search.
+// The error wraps ErrChanged if something that its outcomes depend on has changed since.
+func (r *Runner) Resume(ctx context.Context, s *scenario.Scenario) (bool, error) {
 	saved, err := r.newSearch(s).readCheckpoint(ctx)
+	s.Day = saved.Day.Time()
 	return saved.Trials != nil, err
 }
 

@@ -12,6 +12,7 @@ import (
 
 	"lostreply/harness/internal/cache"
 	"lostreply/harness/internal/input"
+	"lostreply/harness/internal/known"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/realtime"
@@ -22,7 +23,8 @@ import (
 
 // checkpoint is what --continue needs.
 type checkpoint struct {
-	Build string // see Options.Build
+	Build string    // see Options.Build
+	Day   known.Day // see report.Result
 	Stamp prepare.Stamp
 	// Version and System are checksums of the scenario and of system.yaml, which the stamp leaves out.
 	Version, System string
@@ -30,7 +32,7 @@ type checkpoint struct {
 	Began           time.Time         // the real time at which the first part of the search began
 }
 
-// ErrChanged is wrapped by the error of [Runner.CanContinue].
+// ErrChanged is wrapped by the error of [Runner.Resume].
 var ErrChanged = errors.New("can't continue")
 
 // checkpointInterval limits how much work is lost if lostreply itself is killed.
@@ -51,7 +53,7 @@ func (x *search) newCheckpoint() checkpoint {
 	system, _ := input.ReadFile(x.scenario.System.File) // it has just been loaded
 	return checkpoint{
 		Version: fmt.Sprint(x.scenario.Version, len(x.state.Checks)), System: fmt.Sprintf("%x", sha256.Sum256(system)),
-		Build: x.options.Build, Trials: map[string]*Trial{}, Began: realtime.Now(),
+		Build: x.options.Build, Day: x.state.Header.Day, Trials: map[string]*Trial{}, Began: realtime.Now(),
 	}
 }
 

@@ -201,7 +201,7 @@ func (x *search) resultWithoutTime() report.Result {
 func (x *search) execute(ctx context.Context) {
 	x.report(Progress{})
 	if x.options.Continue {
-		x.checkpoint, _ = x.readCheckpoint(ctx) // see Runner.CanContinue
+		x.checkpoint, _ = x.readCheckpoint(ctx) // see Runner.Resume
 	}
 	if x.checkpoint.Trials == nil && x.options.SavesCheckpoints && !x.options.DryRun {
 		x.checkpoint = x.newCheckpoint()

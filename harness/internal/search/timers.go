@@ -21,9 +21,9 @@ func (x *search) needOf(fault plan.Planned, line check.Line) step.Need {
 		return step.ExactTimers
 	}
 	title := x.secrets.Redact(line.Title)
-	value := known.ValueOf(x.secrets.Redact(line.Value), line.HasViolations, x.start)
+	value := known.ValueOf(x.secrets.Redact(line.Value), line.HasViolations, x.start, x.state.Header.Day)
 	name := x.trialOf(fault).fault()
-	isKnown := func(e known.Entry) bool { return e.Fault == name && hasTitle(e.Check, title) && value.Matches(e.Was) }
+	isKnown := func(e known.Entry) bool { return e.Fault == name && hasTitle(e.Check, title) && value.Matches(e) }
 	if x.options.Quick && slices.ContainsFunc(x.state.Known, isKnown) {
 		return step.NoNeed
 	}

@@ -92,7 +92,7 @@ func (in inputs) addEnvironment() {
 	in["lostreply itself"] = ownBuild()
 	for _, variable := range os.Environ() {
 		name, value, _ := strings.Cut(variable, "=")
-		if !ofTerminal.MatchString(name) {
+		if !ofTerminal.MatchString(name) && name != scenario.TodayVariable { // the start date is an input of its own
 			in["the variable "+name] = value
 		}
 	}
