@@ -57,13 +57,13 @@ func (x *search) newCheckpoint() checkpoint {
 
 // readCheckpoint returns the checkpoint of the last search with these options, or one without Trials if there is none.
 func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
+	if isOfOtherBuild(x.checkpointFile(), x.options.Build) {
+		return checkpoint{}, fmt.Errorf("%w %s, because another build of lostreply has begun it: run it without --continue",
+			ErrChanged, x.scenario.Name())
+	}
 	var saved checkpoint
 	if !cache.ReadJSON(x.checkpointFile(), &saved) {
 		return checkpoint{}, nil
-	}
-	if saved.Build != x.options.Build { // the other checksums may differ only because of that
-		return checkpoint{}, fmt.Errorf("%w %s, because another build of lostreply has begun it: run it without --continue",
-			ErrChanged, x.scenario.Name())
 	}
 	now, changed := x.newCheckpoint(), x.shared.WhatChanged(ctx, saved.Stamp, x.scenario.System)
 	if saved.System != now.System {
@@ -76,6 +76,12 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 			x.scenario.Name(), changed)
 	}
 	return saved, nil
+}
+
+// isOfOtherBuild reads only the Build of a checkpoint, since another build may save the rest in another form.
+func isOfOtherBuild(file, build string) bool {
+	var header struct{ Build string }
+	return cache.ReadJSON(file, &header) && header.Build != build
 }
 
 // resume gives the trials the outcomes that an earlier part of the search has saved. A saved failure always counts, even
