@@ -20,6 +20,9 @@ type Effect struct {
 	Kind  EffectKind `json:"kind"`
 	// Object is the table, the key, the queue, the name of the call, or the path of the file.
 	Object string `json:"object"`
+	// OtherSpelling also selects a table of PostgreSQL. It is public.orders for orders, and job for pgboss.job. It equals
+	// Object if only that tells the table from another. It is empty for other stores, and is never serialized.
+	OtherSpelling string `json:"-"`
 	// ID identifies the changed item within Object: a row's primary key, or a call's idempotency key. It may be empty.
 	ID string `json:"id,omitempty"`
 	// Verb is the command that changed a key, as the server has logged it, such as "lpop" for BLPOP. It may be empty.

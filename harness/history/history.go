@@ -238,7 +238,7 @@ func (h History) Final(hide func(string) string) History {
 		h.Incomplete[store] = text(why)
 	}
 	h.Effects = mapped(h.Effects, func(e Effect) Effect {
-		texts(&e.Object, &e.ID, &e.Verb)
+		texts(&e.Object, &e.OtherSpelling, &e.ID, &e.Verb)
 		e.Before, e.After = mappedTexts(e.Before, text), mappedTexts(e.After, text)
 		return e
 	})

@@ -67,6 +67,7 @@ func filled(text string) history.History {
 	fill(reflect.ValueOf(&h).Elem())
 	op := h.Operations[0]
 	// These are never saved.
+	h.Effects[0].OtherSpelling = ""
 	op.Connection, op.Parameters, op.Request.Table, op.Reply.Table = 0, nil, nil, nil
 	op.Source, op.Callers, op.Library = nil, nil, nil
 	return h

@@ -105,8 +105,8 @@ func loadWithTraps(db *sqlite3.Conn, t table, rows [][]any) error {
 	}
 	var columns []string
 	for _, each := range t.columns {
-		columns = append(columns, fmt.Sprintf("cast(iif(typeof(%[1]s) = 'blob', unrecorded(%[1]s), %[1]s) as %s) as %[1]s",
-			sqlite3.QuoteIdentifier(each.name), each.affinity))
+		columns = append(columns, fmt.Sprintf("cast(iif(typeof(%[1]s) = 'blob', unrecorded(%[1]s), %[1]s) as %s)%s as %[1]s",
+			sqlite3.QuoteIdentifier(each.name), each.affinity, t.collationOf(each)))
 	}
 	view := sqlite3.QuoteIdentifier(t.name)
 	t.name += " with traps"

@@ -232,6 +232,9 @@ func (r Run) open(queries ...Query) (*sqlite3.Conn, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open SQLite for a query over the run: %w", err)
 	}
+	if err := db.CreateCollation(tableNameCollation, r.compareTableNames(queries)); err != nil {
+		return nil, errors.Join(err, db.Close())
+	}
 	var guessed []table
 	for _, each := range append(slices.Clone(tables), r.factTables()...) {
 		isMentioned := slices.ContainsFunc(queries, func(q Query) bool { return q.Mentions(each.name) })
@@ -305,7 +308,7 @@ func (r Run) columnsNamedIn(queries []Query, fact string) (columns []column) {
 func load(db *sqlite3.Conn, t table, rows [][]any) error {
 	var columns []string
 	for _, each := range t.columns {
-		columns = append(columns, sqlite3.QuoteIdentifier(each.name)+" "+each.affinity)
+		columns = append(columns, sqlite3.QuoteIdentifier(each.name)+" "+each.affinity+t.collationOf(each))
 	}
 	name := sqlite3.QuoteIdentifier(t.name)
 	if err := db.Exec(fmt.Sprintf("create table %s (%s)", name, strings.Join(columns, ", "))); err != nil {

@@ -26,7 +26,7 @@ func (t *Trial) isAt(old known.Fault) bool {
 
 // isNear reports whether a known fault has the trial's row and program, and is at one of its tables, keys or services.
 func (t *Trial) isNear(old known.Fault) bool {
-	return old.Row == t.Name.Row && old.Program == t.Name.Program && old.IsAtAny(t.Data)
+	return old.Row == t.Name.Row && old.Program == t.Name.Program && old.IsAtAny(t.AllData)
 }
 
 // maySucceed reports whether a known fault differs from the trial's only in its place, and that is near.

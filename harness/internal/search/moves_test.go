@@ -21,7 +21,7 @@ func movedState(faults []string, trials ...string) *State {
 		name := known.ParseFault(parts[0])
 		t := &Trial{
 			ID: each, Name: name, Kind: kindOf(known.Entry{Fault: parts[0]}),
-			Names: []string{name.Place}, Data: strings.Fields(parts[1]), Run: runOf(parts[2]),
+			Names: []string{name.Place}, AllData: strings.Fields(parts[1]), Run: runOf(parts[2]),
 		}
 		for _, other := range parts[3:] {
 			t.OtherNames = append(t.OtherNames, known.ParseFault(other))

@@ -459,6 +459,9 @@ func (x *search) trialOf(f plan.Planned) *Trial {
 	for _, name := range f.Place.Data {
 		t.Data = append(t.Data, x.secrets.Redact(name))
 	}
+	for _, name := range f.Place.AllData() {
+		t.AllData = append(t.AllData, x.secrets.Redact(name))
+	}
 	if race := f.Race(); race != (yaml.Position{}) {
 		t.Race = positionOf(race)
 	}

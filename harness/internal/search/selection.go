@@ -43,6 +43,7 @@ func patternsOf(words []string) (all []pattern) {
 			kind, name = "", word
 		}
 		expression := strings.ReplaceAll(regexp.QuoteMeta(pointName(name)), `\*`, ".*")
+		expression = strings.ReplaceAll(expression, `"`, `"?`) // a name may be copied from SQL: "public"."orders"
 		all = append(all, pattern{text: word, match: regexp.MustCompile("^" + expression + "$").MatchString, kind: kind})
 	}
 	return all
@@ -64,14 +65,23 @@ func (p pattern) names(f plan.Planned) bool {
 		return false
 	}
 	if strings.HasPrefix(p.text, string(f.FaultID)+": ") { // without the space, it may be a key such as rate-limit:*
-		return p.match(pointName(f.Name().String()))
+		return slices.ContainsFunc(f.FaultNamesFor(p.text), func(name string) bool { return p.match(pointName(name)) })
 	}
 	isItsProgram := f.Place.Program != "" && p.match(f.Place.Program)
-	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.Names, p.match)
+	return p.text == f.ID() || isItsProgram || slices.ContainsFunc(f.Place.NamesFor(p.text), p.match)
 }
 
 func (p pattern) touches(f plan.Planned) bool {
-	return p.names(f) || p.allows(f) && slices.ContainsFunc(f.Place.Data, p.match)
+	return p.names(f) || p.allows(f) && p.matchesSomeData(f)
+}
+
+// matchesData reports whether the pattern is a spelling of one of the tables, keys or services of a fault.
+func (p pattern) matchesData(f plan.Planned, data string) bool {
+	return slices.ContainsFunc(f.Place.SpellingsOf(data, p.text), p.match)
+}
+
+func (p pattern) matchesSomeData(f plan.Planned) bool {
+	return slices.ContainsFunc(f.Place.Data, func(data string) bool { return p.matchesData(f, data) })
 }
 
 // allows reports whether the pattern is for points, and not limited to another kind than that of the fault.
@@ -97,12 +107,12 @@ func (l filter) selects(f plan.Planned) bool {
 // skips reports whether a fault is excluded. A commit that also writes another table than the skipped ones is not.
 func (l filter) skips(f plan.Planned) bool {
 	isNeeded := func(data string) bool {
-		return !slices.ContainsFunc(l.skip, func(p pattern) bool { return p.allows(f) && p.match(data) })
+		return !slices.ContainsFunc(l.skip, func(p pattern) bool { return p.allows(f) && p.matchesData(f, data) })
 	}
 	hasOnlySkippedData := len(f.Place.Data) > 0 && !slices.ContainsFunc(f.Place.Data, isNeeded)
 	return hasOnlySkippedData || slices.ContainsFunc(l.skip, func(p pattern) bool {
 		// The pattern *orders also matches the name "commit of orders".
-		isOfSomeData := !p.isKind() && slices.ContainsFunc(f.Place.Data, p.match)
+		isOfSomeData := !p.isKind() && p.matchesSomeData(f)
 		return p.names(f) && !isOfSomeData
 	})
 }

@@ -88,8 +88,10 @@ type Trial struct {
 	Kind, Target, Text, Site string
 	// Name is that of plan.Planned, with a number if an earlier fault has it too.
 	Name known.Fault
-	// OtherNames are those of plan.Planned, numbered likewise. They matter only until the faults begin.
+	// OtherNames are those of plan.Planned, numbered likewise, and AllData is that of plan.Place. They matter only until the
+	// faults begin.
 	OtherNames []known.Fault `json:"-"`
+	AllData    []string      `json:"-"`
 	// Predecessors has the names of the known faults that may have moved here, and MovedFrom those of them that excuse
 	// its failures: see moves.go.
 	Predecessors, MovedFrom []string `json:",omitempty"`

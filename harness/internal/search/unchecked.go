@@ -148,7 +148,7 @@ func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) 
 	if !x.scenario.SafetyOnly {
 		late := items.Filter(afterChecksHold(probed, probe, pl.History), isWanted)
 		late = items.Without(late, func(w plan.Work) bool { return w.Recurs })
-		lines = append(lines, uncheckedWrites(late, excluded, pl.History)...)
+		lines = append(lines, uncheckedWrites(late, excluded, pl)...)
 	}
 	if len(lines) > maxUnchecked {
 		x.state.Notes = append(x.state.Notes, fmt.Sprintf("%d more effects are unchecked", len(lines)-maxUnchecked))
@@ -221,7 +221,7 @@ func atLeastOnce(name string, count int, needsMinimum bool) string {
 
 // uncheckedWrites returns a line for each table or key that some work writes, at its last write. It leaves out messages, whose
 // loss or acknowledgement shows only in what their consumers do, and deleted keys, which no check can tell from expired ones.
-func uncheckedWrites(work []plan.Work, excluded filter, h history.History) (lines []report.Entry) {
+func uncheckedWrites(work []plan.Work, excluded filter, pl *plan.Plan) (lines []report.Entry) {
 	var seen []string
 	for _, w := range slices.Backward(work) {
 		isNew := func(e history.Effect) bool {
@@ -232,12 +232,12 @@ func uncheckedWrites(work []plan.Work, excluded filter, h history.History) (line
 				return false
 			}
 			own := w.Planned
-			own.Place = plan.Place{Data: []string{dataOf(e)}}
+			own.Place = pl.PlaceOfTable(e.Place, dataOf(e))
 			return !excluded.skips(own) && !slices.Contains(seen, dataOf(e))
 		}
 		if at := slices.IndexFunc(w.Effects, isNew); at >= 0 {
 			text := w.Place.Names[0] + ": all checks hold before this write"
-			lines = append(lines, uncheckedLine(text, checkOfWrite(w.Effects[at], h)))
+			lines = append(lines, uncheckedLine(text, checkOfWrite(w.Effects[at], pl.History)))
 		}
 		for _, e := range w.Effects {
 			seen = append(seen, dataOf(e))

@@ -16,7 +16,7 @@ import (
 )
 
 // Build converts a history into timeline lines, in event order.
-func Build(h history.History) []Line { return newBuilder(h).build() }
+func Build(h history.History) []Line { return newBuilder(history.TableNamesIn(h).Renamed(h)).build() }
 
 func newBuilder(h history.History) *builder {
 	t := &builder{

@@ -1,6 +1,7 @@
 package story
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,9 +45,10 @@ type Explanation struct {
 // and the order of threads (difference.go). That gives each line a rank, by which as many are kept as fit on a screen
 // (selection.go).
 func Explain(f Failure) Explanation {
-	f.Run = withMessages(f.Run, f.Redact)
+	tables := history.TableNamesIn(f.Run, *cmp.Or(f.Baseline, &history.History{}))
+	f.Run = withMessages(tables.Renamed(f.Run), f.Redact)
 	if f.Baseline != nil {
-		f.Baseline = new(withMessages(*f.Baseline, f.Redact))
+		f.Baseline = new(withMessages(tables.Renamed(*f.Baseline), f.Redact))
 	}
 	d := compare(f)
 	d.rankLines()

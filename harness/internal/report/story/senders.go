@@ -53,8 +53,11 @@ func statementsOf(last *history.Operation, h history.History) (writes []*history
 
 // writersOf returns the statements that may have caused a change, given the operation that has committed it.
 func writersOf(e change, last *history.Operation, h history.History) []*history.Operation {
+	isItsTable := func(table string) bool { // the story has the table's name, and h the program's spelling
+		return table == e.Object || history.WithoutSchema(table) == e.Object || table == history.WithoutSchema(e.Object)
+	}
 	writers := slices.DeleteFunc(statementsOf(last, h), func(op *history.Operation) bool {
-		return op != last && len(op.Writes) > 0 && !slices.Contains(op.Writes, e.Object)
+		return op != last && len(op.Writes) > 0 && !slices.ContainsFunc(op.Writes, isItsTable)
 	})
 	writers = narrowed(writers, func(op *history.Operation) bool {
 		switch op.Verb {

@@ -98,7 +98,7 @@ func (pl *Plan) firstPollFor(row history.Effect, commit *history.Operation) *his
 		}
 		isOfWriter := commit != nil && op.WorkerID == commit.WorkerID && op.Session == commit.Session
 		isOfDaemon := slices.Contains(daemons.Values(), op.Worker) && !pl.isInHandler(op)
-		addsToIt := op.Verb == "insert" && op.Object == table
+		addsToIt := op.Verb == "insert" && history.WithoutSchema(op.Object) == table
 		hasResult := op.Replied() && !op.Reply.Idle
 		findsRows := hasResult && op.Mentions(table) && !addsToIt
 		if isOfDaemon && !isOfWriter && findsRows {

@@ -107,7 +107,7 @@ func (pl *Plan) markHousekeeping(points []Point) {
 	changed := map[string]bool{}
 	seen := map[string]bool{}
 	for _, e := range pl.History.Effects {
-		changed[e.Object] = true
+		changed[pl.tables.Name(e.Place, e.Object)] = true
 		changed[history.KeyPattern(e.Object)] = true
 	}
 	for i, p := range points {

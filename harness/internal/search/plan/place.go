@@ -29,6 +29,8 @@ type Place struct {
 
 	state string // the word that the operation writes in place of another, if any
 	label string // tells the point from the others of its program, for display
+	// spelled has the place in each spelling of its tables. It may be nil if it has none.
+	spelled []Place
 }
 
 // The names of the points that are no single operation.
@@ -73,6 +75,25 @@ type commitOf struct {
 	changes []change // sorted by kind
 	// updated identifies the rows in which it changes more than a date.
 	updated string
+}
+
+// spelled returns a copy of c with another spelling of its tables, or nil if c is nil.
+func (c *commitOf) spelled(spell func(table string) string) *commitOf {
+	if c == nil {
+		return nil
+	}
+	own := &commitOf{tables: spellAll(c.tables, spell), changes: slices.Clone(c.changes), updated: c.updated}
+	for i, each := range own.changes {
+		own.changes[i].table = spell(each.table)
+	}
+	return own
+}
+
+func spellAll(tables []string, spell func(table string) string) (all []string) {
+	for _, table := range tables {
+		all = append(all, spell(table))
+	}
+	return all
 }
 
 // isTelling reports whether a change may name its transaction. One of several columns that get numbers or dates does
@@ -149,9 +170,11 @@ func changesIn(e history.Effect) (all []change) {
 	return all
 }
 
-// placeOf returns the names of p.
-func (pl *Plan) placeOf(p Point) Place {
-	if table := p.row.table; p.PointKind == atInsert {
+// placeIn returns the names of p in one spelling of its tables.
+func (pl *Plan) placeIn(p Point, way spelling) Place {
+	spell := func(table string) string { return pl.spell(p, table, way) }
+	if p.PointKind == atInsert {
+		table := spell(p.row.table)
 		return Place{Names: []string{"new rows of " + table}, Data: []string{table}}
 	}
 	if p.PointKind == atInput {
@@ -176,21 +199,21 @@ func (pl *Plan) placeOf(p Point) Place {
 			slices.Reverse(place.Names) // the name stands for several routes
 		}
 	case p.Has(history.CommitName):
-		pl.nameCommit(&place, p)
+		pl.nameCommit(&place, p, spell)
 	case p.PointKind == atBegin:
-		pl.nameBegin(&place, p)
+		pl.nameBegin(&place, p, spell)
 	default:
-		pl.nameQuery(&place, p)
+		pl.nameQuery(&place, p, spell)
 	}
 	return place
 }
 
-func (pl *Plan) nameCommit(place *Place, p Point) {
-	commit := cmp.Or(pl.commits[p.ID], &commitOf{})
+func (pl *Plan) nameCommit(place *Place, p Point, spell func(table string) string) {
+	commit := cmp.Or(pl.commits[p.ID].spelled(spell), &commitOf{})
 	place.Data = slices.Clone(commit.tables)
 	for _, op := range pl.book.statementsOf(p.At(history.Reply)) { // the change log may be unknown
 		if len(commit.tables) == 0 {
-			place.Data = append(place.Data, op.Writes...)
+			place.Data = append(place.Data, spellAll(op.Writes, spell)...)
 		}
 	}
 	for _, each := range items.Filter(commit.changes, commit.isTelling) {
@@ -203,28 +226,30 @@ func (pl *Plan) nameCommit(place *Place, p Point) {
 }
 
 // nameBegin names a BEGIN after the first statement during its transaction that has a table.
-func (pl *Plan) nameBegin(place *Place, p Point) {
+func (pl *Plan) nameBegin(place *Place, p Point, spell func(table string) string) {
 	hasTable := func(op *history.Operation) bool {
 		return op.Access != history.Configures && mainCommandOf(op).Object != ""
 	}
 	if op := pl.firstDuring(p.Operation, hasTable); op != nil {
 		first := mainCommandOf(op)
+		first.Object = spell(first.Object)
 		place.Names = []string{"begin before " + first.Label()}
 		place.Data = []string{first.Object}
 	}
 	place.Names = append(place.Names, "begin")
 }
 
-func (pl *Plan) nameQuery(place *Place, p Point) {
+func (pl *Plan) nameQuery(place *Place, p Point, spell func(table string) string) {
 	main := mainCommandOf(p.Operation)
-	place.Data = slices.Clone(p.Writes)
+	main.Object = spell(main.Object)
+	place.Data = spellAll(p.Writes, spell)
 	if target := cmp.Or(main.Object, history.KeyPattern(p.Item)); target != "" {
 		main.Object = target
 		if !slices.Contains(place.Data, target) {
 			place.Data = append(place.Data, target)
 		}
 	}
-	if commit := pl.commits[p.ID]; commit != nil && len(place.Data) == 0 { // a savepoint, for example
+	if commit := pl.commits[p.ID].spelled(spell); commit != nil && len(place.Data) == 0 { // a savepoint, for example
 		place.Data = commit.tables
 		for _, each := range items.Filter(commit.changes, commit.isTelling) {
 			place.Names = append(place.Names, main.Verb+" before commit of "+each.String())

@@ -46,13 +46,10 @@ func (p Planned) String() string {
 
 // Name is how a known failure refers to the fault, such as "crash-after-call: worker, at POST /charges of bank". It has no
 // wording of the fault table.
-func (p Planned) Name() known.Fault { return p.nameWith(true) }
+func (p Planned) Name() known.Fault { return p.nameIn(byName, true) }
 
-// OtherNames returns the further names by which a file may refer to the fault. Each index stands for one way to spell all
-// faults of a plan, so some may equal Name. An entry that was migrated from an older file lacks the service of its call.
-func (p Planned) OtherNames() []known.Fault { return []known.Fault{p.nameWith(false)} }
-
-func (p Planned) nameWith(hasService bool) known.Fault {
+func (p Planned) nameIn(way spelling, hasService bool) known.Fault {
+	p.Place = p.Place.in(way)
 	name := known.Fault{Row: string(p.FaultID), Program: p.Place.Program, Place: p.place()}
 	lacksService := p.Operation.Kind == history.ServiceCall && !p.NamesService
 	if hasService && lacksService { // a known failure moves only within its service
@@ -66,7 +63,7 @@ func (p Planned) nameWith(hasService bool) known.Fault {
 		name.Variation = "; swapped"
 	}
 	if p.workload.after != nil {
-		name.Variation += "; after " + p.workload.after.nameWith(hasService).String()
+		name.Variation += "; after " + p.workload.after.nameIn(way, hasService).String()
 	}
 	return name
 }
@@ -115,7 +112,7 @@ func (p Planned) place() string {
 	if p.PointKind == atInput {
 		return fmt.Sprint(p.Place.Names[0], " before ", p.step)
 	} else if p.PointKind == atInsert {
-		return fmt.Sprintf("new row %d of %s in %s", p.row.nth, p.row.table, p.step)
+		return fmt.Sprintf("new row %d of %s in %s", p.row.nth, p.Place.Data[0], p.step)
 	} else if p.isAtWholeJob() {
 		return p.Place.Names[0]
 	}

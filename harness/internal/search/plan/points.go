@@ -4,7 +4,7 @@
 //   - workload.go makes the scenario's steps repeatable, and points.go finds the injection points in their history.
 //     point.go defines a point, relations.go says what its worker does before and after it, and periodic.go
 //     whether it is housekeeping.
-//   - address.go says where a breakpoint finds a point again, and place.go what users call it.
+//   - address.go says where a breakpoint finds a point again, and place.go and spelling.go what users call it.
 //   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
 //     requests.go, payments.go, subscriptions.go, keys.go, streams.go and incidents.go have those of their subjects.
 //     sides.go, timers.go and late_commit.go have the faults that rearrange the steps.
@@ -55,8 +55,9 @@ type Plan struct {
 	// Changes has the points at operations, except the reads of stores.
 	Changes []Point
 	// polls has the operations of the baseline that found nothing.
-	polls history.History
-	book  *addressBook
+	polls  history.History
+	book   *addressBook
+	tables history.TableNames
 	// commits has the transaction of each write, by the operation's ID.
 	commits map[int]*commitOf
 	// reasons says why an operation gets no fault, by its ID.
@@ -74,6 +75,7 @@ func New(w *Workload, baseline history.History) *Plan {
 		Workload: w,
 		polls:    baseline.Where(func(op *history.Operation) bool { return op.Reply.Idle }),
 		book:     book,
+		tables:   history.TableNamesIn(baseline),
 		commits:  commitsByOperation(baseline),
 		reasons:  map[int]string{},
 
@@ -86,10 +88,8 @@ func New(w *Workload, baseline history.History) *Plan {
 	for i, p := range pl.points {
 		isAmbiguous := func(other Point) bool { return p.isAmbiguousWith(other) }
 		pl.points[i].NamesService = slices.ContainsFunc(pl.points, isAmbiguous)
-		pl.points[i].Place = pl.placeOf(p)
 	}
-	pl.labelPlaces(pl.points)
-	qualifyPlaces(pl.points)
+	pl.namePoints()
 	pl.markHousekeeping(pl.points)
 	pl.points = pl.withoutIdleRepeats(pl.points)
 	return pl
@@ -372,7 +372,21 @@ func (pl *Plan) dataOf(op *history.Operation) []string {
 	if commit := pl.commits[op.ID]; commit != nil {
 		names = append(names, commit.tables...)
 	}
+	for _, spell := range []func(store, object string) string{pl.tables.Name, pl.tables.Qualified} {
+		for _, name := range names {
+			names = append(names, spell(op.To, name))
+		}
+		if pl.tables.Has(op.To, op.Object) {
+			names = append(names, history.Command{Verb: op.Verb, Object: spell(op.To, op.Object)}.Label())
+		}
+	}
 	return names
+}
+
+// queryLabelOf is Operation.LabelWithoutIDs with the names of the tables.
+func (pl *Plan) queryLabelOf(op history.Operation) string {
+	pl.tables.Rename(&op)
+	return op.LabelWithoutIDs()
 }
 
 // UnknownLoops returns the names under the scenario's key `every` that no operation has.
@@ -523,14 +537,14 @@ func (pl *Plan) Omitted() (lines []string) {
 	labels := map[string]map[string]bool{}
 	hasPoint := map[string]bool{}
 	for _, p := range pl.points {
-		hasPoint[p.LabelWithoutIDs()] = true
+		hasPoint[pl.queryLabelOf(*p.Operation)] = true
 	}
 	for _, op := range pl.History.Operations {
 		why := pl.reasons[op.ID]
 		if why == "" {
 			continue
 		}
-		label := op.LabelWithoutIDs()
+		label := pl.queryLabelOf(*op)
 		if op.Kind != history.Query {
 			label = labelOf(op)
 		}

@@ -208,7 +208,11 @@ func (pl *Plan) matcherOf(p Point) func(*history.Operation) bool {
 	main := mainCommandOf(p.Operation)
 	isAtAnyStore := p.Event == main.Label()
 	return func(op *history.Operation) bool {
-		hasCommand := op.Command == main || slices.Contains(op.Then, main)
+		hasCommand := slices.ContainsFunc(op.Commands(), func(c history.Command) bool {
+			isSameTable := op.Transactional && history.WithoutDefaultSchema(c.Object) == history.WithoutDefaultSchema(main.Object)
+			isSameObject := c.Object == main.Object || isSameTable
+			return c.Verb == main.Verb && isSameObject
+		})
 		fitsStore := isAtAnyStore || op.To == p.To
 		return hasCommand && fitsStore
 	}

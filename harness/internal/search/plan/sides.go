@@ -225,6 +225,7 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 			names = []string{op.To}
 		}
 		for _, name := range items.Without(names, func(name string) bool { return name == "" }) {
+			name = pl.tables.Name(op.To, name)
 			data[name] = data[name] || op.MayChange()
 		}
 		if op.Transactional { // a join reads further tables, and a WITH query may change them
@@ -239,7 +240,7 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 
 // isChanged reports whether the baseline has changed a row of a table.
 func (pl *Plan) isChanged(table string) bool {
-	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool { return e.Object == table })
+	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool { return pl.tables.Name(e.Place, e.Object) == table })
 }
 
 func reverseSides(s *script, _ Point) {

@@ -96,11 +96,12 @@ func (d *database) Effects(ctx context.Context, after int) ([]history.Effect, er
 	} else if gaps != "" {
 		err = errors.New(gaps)
 	}
+	log.addOtherSpellings()
 	return slices.DeleteFunc(log.effects, func(e history.Effect) bool { return e.Transaction <= after }), err
 }
 
 // qualified returns a table's name, with its schema unless that is public.
-func qualified(schema, name string) string { return strings.TrimPrefix(schema+"."+name, "public.") }
+func qualified(schema, name string) string { return history.WithoutDefaultSchema(schema + "." + name) }
 
 // table contains the metadata needed to decode a table's changes from the WAL. root and key are empty if the table has
 // since been dropped.
@@ -199,6 +200,27 @@ func (d *decoder) add(effect history.Effect) {
 	effect.Place, effect.Kind, effect.Transaction = d.place, history.RowEffect, d.transaction
 	effect.Committed = d.committed.UTC()
 	d.effects = append(d.effects, effect)
+}
+
+// addOtherSpellings sets Effect.OtherSpelling. It counts the unchanged tables too, so that a name means the same in each run.
+func (d *decoder) addOtherSpellings() {
+	namesakes := map[string][]string{}
+	for _, t := range d.tables {
+		name := cmp.Or(t.root, t.name)
+		if bare := history.WithoutSchema(name); !slices.Contains(namesakes[bare], name) {
+			namesakes[bare] = append(namesakes[bare], name)
+		}
+	}
+	for i, e := range d.effects {
+		switch bare := history.WithoutSchema(e.Object); {
+		case bare == e.Object:
+			d.effects[i].OtherSpelling = history.DefaultSchema + "." + bare
+		case len(namesakes[bare]) == 1:
+			d.effects[i].OtherSpelling = bare
+		default:
+			d.effects[i].OtherSpelling = e.Object
+		}
+	}
 }
 
 // plainValue returns a value for history.Effect. Numbers, booleans and JSON keep their type. All else is text, as

@@ -1,9 +1,11 @@
 package sqltext
 
 import (
+	"slices"
 	"strconv"
 	"strings"
 
+	"lostreply/harness/history"
 	"lostreply/harness/scenario"
 )
 
@@ -27,11 +29,20 @@ func (e NamedEvent) Matches(statement Statement) bool {
 		return false
 	}
 	label := collapseSpace(e.Label)
-	if label != "" && !strings.EqualFold(label, statement.Label()) && !strings.EqualFold(label, statement.Command) {
+	if label != "" && !statement.hasLabel(label) {
 		return false
 	}
 	return e.Contains == "" ||
 		strings.Contains(strings.ToLower(collapseSpace(statement.Text)), strings.ToLower(collapseSpace(e.Contains)))
+}
+
+// hasLabel reports whether a text is the statement's command or its label, with or without the default schema.
+func (s Statement) hasLabel(label string) bool {
+	labels := []string{s.Command, s.Label()}
+	if table := history.WithoutDefaultSchema(s.Object); table != "" {
+		labels = append(labels, s.Verb+" "+table, s.Verb+" "+history.DefaultSchema+"."+table)
+	}
+	return slices.ContainsFunc(labels, func(own string) bool { return strings.EqualFold(label, own) })
 }
 
 func collapseSpace(text string) string { return strings.Join(strings.Fields(text), " ") }

@@ -3,7 +3,6 @@ package wire
 import (
 	"bytes"
 	"slices"
-	"strings"
 
 	"lostreply/harness/history"
 )
@@ -238,7 +237,7 @@ func (p *part) describe() history.Operation {
 		for _, stmt := range batch.statements {
 			commands, op.Access = append(commands, stmt.HistoryCommand()), min(op.Access, stmt.Access)
 			op.RollsBack = stmt.Verb == "rollback"
-			if table := strings.TrimPrefix(stmt.Object, "public."); stmt.Writes && !slices.Contains(op.Writes, table) {
+			if table := history.WithoutDefaultSchema(stmt.Object); stmt.Writes && !slices.Contains(op.Writes, table) {
 				op.Writes = append(op.Writes, table) // without "public.", which ORMs always add
 			}
 		}
