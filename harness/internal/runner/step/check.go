@@ -292,9 +292,12 @@ func wantedEffects(subject *scenario.Subject) entity.Selection {
 // readEffects returns the final state of the changed rows, keys or calls that match wanted, with a column for each
 // field, or only the sum of the field summed.
 func readEffects(ctx context.Context, fx *fixture.Fixture, wanted entity.Selection, summed string) (check.Table, error) {
-	place, _, _ := strings.Cut(wanted.Group, ".")
+	place, name, _ := strings.Cut(wanted.Group, ".")
 	h := fx.History()
 	inStore, err := fx.Stores.Effects(ctx, place)
+	if at := slices.IndexFunc(inStore, func(e history.Effect) bool { return e.OtherSpelling == name }); at >= 0 && name != "" {
+		wanted.Group = place + "." + inStore[at].Object
+	}
 	h.Effects = slices.Concat(h.Effects, inStore)
 	records := entity.AllIn(h)
 	if err != nil && !slices.ContainsFunc(records, func(r *entity.Entity) bool { return r.Group == wanted.Group }) {
@@ -356,10 +359,11 @@ func requireTable(ctx context.Context, fx *fixture.Fixture, group string) error 
 	if err != nil {
 		return fmt.Errorf("list the tables of %s: %w", place, err)
 	}
-	// One of the two may name the table with its schema.
-	if slices.ContainsFunc(tables, func(table string) bool {
-		return strings.HasSuffix("."+table, "."+name) || strings.HasSuffix(name, "."+table)
-	}) {
+	// One of the two may name the table with its schema. Without one, the name must not fit several tables.
+	fitting := items.Filter(tables, func(table string) bool {
+		return strings.HasSuffix(table, "."+name) || strings.HasSuffix(name, "."+table)
+	})
+	if slices.Contains(tables, name) || len(fitting) == 1 {
 		return nil
 	}
 	return fixture.Inconclusive{Reason: place + ": " + yaml.Unknown("table", name, tables)}
