@@ -1,5 +1,6 @@
 # Project rules that a linter can check. The others are in harness/selftest/docs/house_test.go.
 version: "2"
+run: {build-tags: [long]}
 linters:
   default: none
   enable: [depguard, forbidigo, funlen, gochecknoinits, gocognit, gocyclo, govet, lll, misspell, nestif, nolintlint,
@@ -44,6 +45,8 @@ linters:
       forbid:
         - pattern: ^time\.(Sleep|After|AfterFunc|Tick|NewTimer|NewTicker)$
           msg: wait for an event or a condition, with realtime.WithDeadline or realtime.Until
+        - pattern: ^t\.Skip(f|Now)?$
+          msg: call testinput.Skip, which fails in .ci/run, or give a slow test the build tag long
     # These four keep functions plain. They hold for all code: split a function that grows beyond them.
     funlen: {lines: 100, statements: 60}
     gocognit: {min-complexity: 30}
@@ -62,6 +65,7 @@ linters:
   exclusions:
     rules:
       - {linters: [forbidigo], path: ^(harness/realtime|harness/selftest/generated/shop|dispatcher|examples)/}
+      - {linters: [forbidigo], path: ^harness/(gotest|internal/testinput/testinput)\.go$}
       - {linters: [lll], source: '"[^"]{40,}"|`|https?://'} # a message that is split can't be searched for
       - {linters: [lll], path: _test\.go$, source: '["{]'} # a row of a table stays on one line
       - {linters: [depguard, funlen, revive], path: _test\.go$} # a table of cases may be long

@@ -97,7 +97,7 @@ func TestNoFalseJump(t *testing.T) {
 		})
 	}
 	t.Run("quiet", stress)
-	if testinput.Long() {
+	if testinput.Long {
 		// Each message then waits for a core. More loops would only make that wait longer.
 		for range runtime.NumCPU() {
 			busy := exec.CommandContext(

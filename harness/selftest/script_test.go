@@ -29,8 +29,9 @@ import (
 //	reads PATHS                  declares files or directories below $REPOSITORY that it reads, for Go's test cache
 //	registry, hostile            see images_test.go
 //	needs PACKAGES               skips the script unless they are installed. Until then they are hidden: see testinput.Machine
+//	long                         only -tags long runs this script
 //
-// The conditions [ci] and [long] are testinput.CI and testinput.Long. -update rewrites the expected output of each
+// The condition [long] is testinput.Long. -update rewrites the expected output of each
 // `cmp`.
 func TestScripts(t *testing.T) {
 	t.Parallel()
@@ -42,7 +43,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	testscript.Run(t, testscript.Params{
-		Dir:                "testdata",
+		Files: scripts(t),
 		UpdateScripts:      *update,
 		RequireUniqueNames: true,
 		ContinueOnError:    *update, // a change of wording concerns many lines, and each attempt takes minutes
@@ -55,11 +56,10 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 		Condition: func(name string) (bool, error) {
-			holds, known := map[string]bool{"ci": testinput.CI(), "long": testinput.Long()}[name]
-			if !known {
+			if name != "long" {
 				return false, fmt.Errorf("unknown condition %s", name)
 			}
-			return holds, nil
+			return testinput.Long, nil
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"lostreply": func(ts *testscript.TestScript, _ bool, arguments []string) {
@@ -72,6 +72,7 @@ func TestScripts(t *testing.T) {
 				}
 				runCommand(ts, status, arguments[2:])
 			},
+			"long": func(*testscript.TestScript, bool, []string) {},
 			"says":     says,
 			"registry": startRegistry,
 			"hostile":  addHostileLayer,
@@ -88,6 +89,15 @@ func TestScripts(t *testing.T) {
 				}
 			},
 		},
+	})
+}
+
+// scripts returns the archives of this tier.
+func scripts(t *testing.T) []string {
+	t.Helper()
+	return slices.DeleteFunc(must(filepath.Glob("testdata/*.txtar")), func(file string) bool {
+		script, _, _ := strings.Cut(readFile(t, file), "\n-- ")
+		return !testinput.Long && strings.Contains("\n"+script, "\nlong\n")
 	})
 }
 

@@ -1,3 +1,5 @@
+//go:build long
+
 package selftest
 
 import (
@@ -22,9 +24,6 @@ var faults = []string{
 
 // TestEveryScenarioSeesItsFault runs the scenarios with builds in which a fault is a no-op. None may pass.
 func TestEveryScenarioSeesItsFault(t *testing.T) {
-	if os.Getenv("LOSTREPLY_TEST") != "long" {
-		t.Skip("it takes LOSTREPLY_TEST=long")
-	}
 	if err := testinput.Track("../.."); err != nil { // it builds lostreply, and the programs of all scenarios
 		t.Fatal(err)
 	}
@@ -33,11 +32,11 @@ func TestEveryScenarioSeesItsFault(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, fault := range faults {
+		files := usedBy(suite, fault)
+		if len(files) == 0 {
+			continue
+		}
 		t.Run(fault, func(t *testing.T) {
-			files := usedBy(suite, fault)
-			if len(files) == 0 {
-				t.Skip("no scenario uses it")
-			}
 			for _, result := range runWithoutFault(t, fault, files) {
 				if result.Verdict == check.Pass {
 					t.Errorf("%s passes although %s does nothing: add a check that sees it", result.Scenario, fault)

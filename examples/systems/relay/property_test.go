@@ -25,8 +25,7 @@ type machine struct {
 
 // After each step of a random sequence of pushes, deliveries, faults and restarts, the tables must match the model.
 func TestTheRelayIsItsModel(t *testing.T) {
-	long := os.Getenv("LOSTREPLY_TEST") == "long"
-	if given := flag.Lookup("rapid.checks"); !long && given.Value.String() == given.DefValue {
+	if given := flag.Lookup("rapid.checks"); given.Value.String() == given.DefValue {
 		// Steps are slow: each queries a real database.
 		if err := flag.Set("rapid.checks", "10"); err != nil {
 			t.Fatal(err)

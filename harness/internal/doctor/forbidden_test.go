@@ -73,6 +73,6 @@ func forbid(t *testing.T, calls []uint32) {
 	}
 	address := unsafe.Pointer(&program)
 	if _, _, errno := unix.Syscall(unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, 0, uintptr(address)); errno != 0 {
-		t.Skipf("this machine allows no seccomp filter: %v", errno)
+		testinput.Skip(t, "this machine allows no seccomp filter: "+errno.Error())
 	}
 }

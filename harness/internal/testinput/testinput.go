@@ -76,23 +76,9 @@ func isSkipped(folder string) bool {
 	return strings.HasPrefix(folder, ".") || folder == "node_modules"
 }
 
-// Long reports whether long test runs are enabled: LOSTREPLY_TEST=long go test ./...
-func Long() bool { return os.Getenv("LOSTREPLY_TEST") == "long" }
-
-// CI reports whether the slower tests that each change must pass are enabled: LOSTREPLY_TEST=ci, as in .ci/run, or
-// long.
-func CI() bool { return os.Getenv("LOSTREPLY_TEST") == "ci" || Long() }
-
-// OnlyInCI skips a slow test unless CI is true.
-func OnlyInCI(t Test) {
-	if !CI() {
-		t.Skip("it takes LOSTREPLY_TEST=ci")
-	}
-}
-
 // Rounds returns long if Long is true, and usual otherwise.
 func Rounds(usual, long int) int {
-	if Long() {
+	if Long {
 		return long
 	}
 	return usual

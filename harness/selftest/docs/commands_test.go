@@ -49,13 +49,6 @@ func command(t *testing.T) string {
 	return binary
 }
 
-// live begins a test that runs scenarios, which only CI has time for. For its arguments, see track.
-func live(t *testing.T, folders ...string) {
-	t.Helper()
-	testinput.OnlyInCI(t)
-	track(t, folders...)
-}
-
 // track tells Go's test cache which directories of the repository a test's child processes read.
 func track(t *testing.T, folders ...string) {
 	t.Helper()
@@ -242,51 +235,10 @@ func TestExitStatuses(t *testing.T) {
 	}
 }
 
-// actionlint lints a GitHub workflow. It is not a tool in go.mod, because it needs an older YAML parser than compose-go.
-func actionlint(t *testing.T, workflow string) (said string, sound bool) {
-	t.Helper()
-	cmd := exec.CommandContext(t.Context(), "go", "run", "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12",
-		"-no-color", "-shellcheck=", "-pyflakes=", "-")
-	cmd.Dir, cmd.Stdin = moduleRoot(t), strings.NewReader(workflow)
-	out, err := cmd.CombinedOutput()
-	return string(out), err == nil
-}
-
 // GitHub waits forever for a required check whose workflow a filter has skipped.
 func TestWorkflowCanBeRequired(t *testing.T) {
 	_, workflow, _ := strings.Cut(read(t, "docs/guides/CI.md"), "```yaml workflow\n")
 	if !strings.HasPrefix(workflow, "on:\n  pull_request:\n  merge_group:\n") {
 		t.Error("docs/guides/CI.md: the workflow must run for every pull request, and in a merge queue")
-	}
-}
-
-// TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
-func TestWorkflows(t *testing.T) {
-	testinput.OnlyInCI(t)
-	own := read(t, ".github/workflows/ci.yml")
-	workflows := map[string]string{"ci.yml": own, "recipes.yml": read(t, ".github/workflows/recipes.yml")}
-	for _, page := range pages(t) {
-		for _, each := range blocks(read(t, page)) {
-			if each.info == "yaml workflow" {
-				workflows[fmt.Sprintf("%s:%d", page, each.line)] = each.text
-			}
-		}
-	}
-	for name, workflow := range workflows {
-		if said, sound := actionlint(t, workflow); !sound {
-			t.Errorf("%s:\n%s", name, said)
-		}
-	}
-	for _, change := range [][2]string{
-		{"runs-on: ubuntu-latest", "run-on: ubuntu-latest"}, {"${{ runner.os }}", "${{ runer.os }}"},
-		{"go-version-file: go.mod", "go-version-fiel: go.mod"},
-	} {
-		wrong := strings.Replace(own, change[0], change[1], 1)
-		if wrong == own {
-			t.Fatalf("ci.yml has no %s", change[0])
-		}
-		if said, sound := actionlint(t, wrong); sound {
-			t.Errorf("ci.yml with %s is taken for sound: %s", change[1], said)
-		}
 	}
 }

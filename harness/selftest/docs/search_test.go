@@ -1,3 +1,5 @@
+//go:build long
+
 package docs
 
 import (
@@ -13,13 +15,13 @@ import (
 
 // TestSearchRecipes runs the recipes on a correct program, and on one with a bug for each of them.
 func TestSearchRecipes(t *testing.T) {
-	live(t, "harness/selftest/docs/testdata/store")
+	track(t, "harness/selftest/docs/testdata/store")
 	const page = "docs/guides/RECIPES.md"
 	guide, project := read(t, page), t.TempDir()
 	write(t, filepath.Join(project, "system.yaml"), blocksOf(t, page, guide, "yaml system")[0].text)
 	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
 		text := each.text
-		if !testinput.Long() { // these kinds find the bugs
+		// These kinds find the bugs.
 			kinds := "faults: crash"
 			if strings.Contains(text, "capture") {
 				kinds = "faults: race"
@@ -30,13 +32,12 @@ func TestSearchRecipes(t *testing.T) {
 			text = strings.Replace(text, "[transient, declined-payment]",
 				`{only: [store-error, declined-payment], not_at: ["failed-read: *", "lock-timeout: *"]}`, 1)
 			text = strings.Replace(text, "[transient, poison-job, retries-run-out]", "poison-job", 1)
-		}
 		write(t, filepath.Join(project, fmt.Sprintf("example-%d.yaml", i)), text)
 	}
 	standIn(t, "store", "harness/selftest/docs/testdata/store")
 	out, status := shell(t, project, "./run.sh lint --strict . && ./run.sh .")
 	if strings.Contains(out, "needs a virtual clock") {
-		t.Skip(out)
+		testinput.Skip(t, out)
 	}
 	if status != 0 {
 		t.Errorf("%s: the correct program fails with status %d:\n%s", page, status, out)

@@ -1,3 +1,5 @@
+//go:build long
+
 package generated
 
 import (
@@ -11,9 +13,6 @@ import (
 
 // The smallest program needs nothing but lostreply, and has few faults.
 func TestSmallestProgramLive(t *testing.T) {
-	if !testinput.CI() {
-		t.Skip("it takes a minute: set LOSTREPLY_TEST=ci")
-	}
 	for _, dir := range []string{"cmd", "fakes", "harness"} {
 		if err := testinput.Track(filepath.Join("../../..", dir)); err != nil {
 			t.Fatal(err)

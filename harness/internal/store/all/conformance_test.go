@@ -360,7 +360,7 @@ func TestConformance(t *testing.T) {
 			t.Errorf("%s has no subject in this file", kind.Name)
 			continue
 		}
-		if subject.slow && !testinput.Long() {
+		if subject.slow && !testinput.Long {
 			continue
 		}
 		for name, promise := range promises {

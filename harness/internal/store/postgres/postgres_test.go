@@ -125,7 +125,7 @@ func TestGeneratedColumnsDoNotBreakAWorker(t *testing.T) {
 		"create table stored (n int, m int generated always as (n * 2) stored); insert into stored values (1)")
 	stores, _ := b.Start(0, storetest.Plan{})
 	if !strings.HasPrefix(b.value(stores["main"], "show server_version"), "18") {
-		t.Skip("the environment names another version")
+		testinput.Skip(t, "the environment names another version")
 	}
 	b.work(stores["main"], "update stored set n = 2",
 		"create table virtual (n int, m int generated always as (n * 2)); insert into virtual values (1)",

@@ -1,3 +1,5 @@
+//go:build long
+
 package rabbitmq_test
 
 import (
@@ -181,9 +183,6 @@ var cases = map[string]func(bench){
 
 // TestRuns uses one server, so each case also shows that the one before has left nothing.
 func TestRuns(t *testing.T) {
-	if !testinput.Long() {
-		t.Skip("it takes LOSTREPLY_TEST=long: the server needs seconds to start")
-	}
 	all := storetest.New(t, rabbitmq.Kind, "rabbitmq: {}", "")
 	for name, run := range cases {
 		t.Run(name, func(t *testing.T) {
