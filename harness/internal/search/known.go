@@ -190,8 +190,8 @@ func kindOf(e known.Entry) string {
 	return id
 }
 
-// markKnownAsQuick adds the known faults to a quick search, given a whole plan. If the point of one is gone, it adds the faults to
-// which that may have moved. More would turn a pull request red with failures that it has not caused.
+// markKnownAsQuick adds the known faults to a quick search, given a whole plan. If the point of one is gone, it adds the faults
+// to which that may have moved. More would turn a pull request red with failures that it has not caused.
 func (s *State) markKnownAsQuick(all []*Trial) {
 	for _, old := range s.knownFaults() {
 		isGone := isGone(old, all)

@@ -240,7 +240,8 @@ func (pl *Plan) dataOfSide(index int) map[string]bool {
 
 // isChanged reports whether the baseline has changed a row of a table.
 func (pl *Plan) isChanged(table string) bool {
-	return slices.ContainsFunc(pl.History.Effects, func(e history.Effect) bool { return pl.tables.Name(e.Place, e.Object) == table })
+	isOfTable := func(e history.Effect) bool { return pl.tables.Name(e.Place, e.Object) == table }
+	return slices.ContainsFunc(pl.History.Effects, isOfTable)
 }
 
 func reverseSides(s *script, _ Point) {
