@@ -152,7 +152,7 @@ func wholly(excluded, all []plan.Planned) string {
 		words  string
 		nameOf func(plan.Planned) string
 	}{
-		{", such as all at ", func(f plan.Planned) string { return f.Place.Names[0] }},
+		{", such as all at ", func(f plan.Planned) string { return "`" + f.Place.Names[0] + "`" }},
 		{", such as all of the kinds ", func(f plan.Planned) string { return f.Kind }},
 	} {
 		left := map[string]int{}
