@@ -2,6 +2,15 @@
 
 package harness_test
 
+import (
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
 // TestTheCacheNoticesChangedWorkers changes a file that a shell worker reads. The next go test must run the
 // scenarios again, and not answer from its cache.
 func TestTheCacheNoticesChangedWorkers(t *testing.T) {
@@ -64,4 +73,3 @@ func age(t *testing.T, path string) {
 		t.Fatal(err)
 	}
 }
-

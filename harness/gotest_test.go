@@ -6,10 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"lostreply/harness"
-	"lostreply/harness/internal/testinput"
 )
 
 func TestMain(m *testing.M) { harness.Main(m) }

@@ -43,7 +43,7 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	testscript.Run(t, testscript.Params{
-		Files: scripts(t),
+		Files:              scripts(t),
 		UpdateScripts:      *update,
 		RequireUniqueNames: true,
 		ContinueOnError:    *update, // a change of wording concerns many lines, and each attempt takes minutes
@@ -72,7 +72,7 @@ func TestScripts(t *testing.T) {
 				}
 				runCommand(ts, status, arguments[2:])
 			},
-			"long": func(*testscript.TestScript, bool, []string) {},
+			"long":     func(*testscript.TestScript, bool, []string) {},
 			"says":     says,
 			"registry": startRegistry,
 			"hostile":  addHostileLayer,

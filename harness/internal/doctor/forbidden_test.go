@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/internal/sandbox"
+	"lostreply/harness/internal/testinput"
 )
 
 // With the argument "examine", the test binary prints the problems up to the clock check, so it starts no server.

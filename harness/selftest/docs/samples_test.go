@@ -2,6 +2,17 @@
 
 package docs
 
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"lostreply/harness/internal/testinput"
+)
+
 // TestReadmeScenario runs the README's search, and compares the output.
 func TestReadmeScenario(t *testing.T) {
 	track(t, "examples/recipes/charge")
@@ -68,4 +79,3 @@ func TestGuide(t *testing.T) {
 		t.Errorf("%s: the scenarios exit with status %d, or make no call\n%s", page, status, out)
 	}
 }
-

@@ -22,16 +22,16 @@ func TestSearchRecipes(t *testing.T) {
 	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
 		text := each.text
 		// These kinds find the bugs.
-			kinds := "faults: crash"
-			if strings.Contains(text, "capture") {
-				kinds = "faults: race"
-			} else if strings.Contains(text, "concurrently") {
-				kinds = "faults: [crash, race]"
-			}
-			text = strings.Replace(text, "faults: transient", kinds, 1)
-			text = strings.Replace(text, "[transient, declined-payment]",
-				`{only: [store-error, declined-payment], not_at: ["failed-read: *", "lock-timeout: *"]}`, 1)
-			text = strings.Replace(text, "[transient, poison-job, retries-run-out]", "poison-job", 1)
+		kinds := "faults: crash"
+		if strings.Contains(text, "capture") {
+			kinds = "faults: race"
+		} else if strings.Contains(text, "concurrently") {
+			kinds = "faults: [crash, race]"
+		}
+		text = strings.Replace(text, "faults: transient", kinds, 1)
+		text = strings.Replace(text, "[transient, declined-payment]",
+			`{only: [store-error, declined-payment], not_at: ["failed-read: *", "lock-timeout: *"]}`, 1)
+		text = strings.Replace(text, "[transient, poison-job, retries-run-out]", "poison-job", 1)
 		write(t, filepath.Join(project, fmt.Sprintf("example-%d.yaml", i)), text)
 	}
 	standIn(t, "store", "harness/selftest/docs/testdata/store")

@@ -2,6 +2,13 @@
 
 package docs
 
+import (
+	"fmt"
+	"os/exec"
+	"strings"
+	"testing"
+)
+
 // TestWorkflows lints our workflow and those in the docs. It also checks that actionlint catches mistakes.
 func TestWorkflows(t *testing.T) {
 	own := read(t, ".github/workflows/ci.yml")
@@ -41,4 +48,3 @@ func actionlint(t *testing.T, workflow string) (said string, sound bool) {
 	out, err := cmd.CombinedOutput()
 	return string(out), err == nil
 }
-

@@ -14,6 +14,7 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/postgres"
 	"lostreply/harness/internal/store/storetest"
+	"lostreply/harness/internal/testinput"
 	"lostreply/harness/realtime"
 )
 

@@ -13,7 +13,6 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/rabbitmq"
 	"lostreply/harness/internal/store/storetest"
-	"lostreply/harness/internal/testinput"
 )
 
 // bench is one run, with a worker that uses RabbitMQ's own client.

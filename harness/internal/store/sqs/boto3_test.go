@@ -2,6 +2,14 @@
 
 package sqs_test
 
+import (
+	"fmt"
+	"os/exec"
+	"testing"
+
+	"lostreply/harness/internal/testinput"
+)
+
 // The boto3 of Debian 12 still speaks XML.
 func TestTheOlderProtocol(t *testing.T) {
 	testinput.Need(t, "python3-boto3")
@@ -25,4 +33,3 @@ except sqs.exceptions.ReceiptHandleIsInvalid: print("refused", end="")`, b.worke
 		[{'Id': 'y'}] ReceiptHandleIsInvalid
 		refused <nil>`)
 }
-

@@ -3,7 +3,6 @@ package sqs_test
 import (
 	"fmt"
 	"net/http"
-	"os/exec"
 	"strings"
 	"testing"
 	"time"
@@ -14,7 +13,6 @@ import (
 	"lostreply/harness/internal/store"
 	"lostreply/harness/internal/store/sqs"
 	"lostreply/harness/internal/store/storetest"
-	"lostreply/harness/internal/testinput"
 )
 
 // bench has an SQS, and Amazon's client for it. That checks the digests of messages.
