@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/url"
 	"regexp"
-	"strings"
 )
 
 // A digit of base64 has six bits, so a secret's digits depend on its offset in the encoded bytes, modulo 3. At each end,
@@ -52,32 +51,4 @@ func (e edges) widen(text string, start, end int) (int, int) {
 		end += 1 + len(padding.FindString(text[end+1:]))
 	}
 	return start, end
-}
-
-var (
-	// lineBreaks removes the line breaks that MIME and the command base64 insert, even if they are escaped.
-	lineBreaks   = strings.NewReplacer("\r", "", "\n", "", `\r`, "", `\n`, "")
-	wrappedLines = regexp.MustCompile(`[\w+/-]+((\r|\n|\\r|\\n)+([\w+/-]+=*|=+))+`)
-)
-
-// unwrap joins the lines around each secret that a line break splits.
-func (s *Set) unwrap(text string) string {
-	if !s.hasSplitSecret(text) { // much quicker than the regular expression
-		return text
-	}
-	return wrappedLines.ReplaceAllStringFunc(text, func(lines string) string {
-		if s.hasSplitSecret(lines) {
-			return lineBreaks.Replace(lines)
-		}
-		return lines
-	})
-}
-
-// hasSplitSecret reports whether more of a text is secret once its lines are joined.
-func (s *Set) hasSplitSecret(text string) bool {
-	joined := lineBreaks.Replace(text)
-	publicLength := func(text string) int {
-		return len(lineBreaks.Replace(s.replace(text, func(f form) (string, edges) { return "", f.edges })))
-	}
-	return joined != text && publicLength(joined) < publicLength(text)
 }

@@ -1,12 +1,11 @@
 // Package secret redacts the values of environment variables from everything that lostreply writes. A variable's name
 // does not reveal whether it is sensitive, so every value of eight or more characters counts as a secret, unless it is
-// a path or already public.
+// a path or already public. So does a piece of it, unless the piece is ordinary text (piece.go).
 //
 // Reports show $NAME instead (Redact). Files that must remain runnable get the placeholder ${env.NAME} (Parameterize).
 package secret
 
 import (
-	"cmp"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
@@ -17,10 +16,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf16"
 	"unicode/utf8"
-
-	"lostreply/harness/internal/items"
 )
 
 // Variable is a named value that may be passed to a program. Its placeholder is ${SOURCE.NAME}.
@@ -86,6 +84,8 @@ func (v Variable) parts() []Variable {
 	return parts
 }
 
+const hexSuffix = ".hex"
+
 // encodings returns the ways to write a value: as it is, in quotes, in JSON, in a URL, and as bytes in PostgreSQL.
 func (v Variable) encodings() []Variable {
 	quoted := strconv.Quote(v.Value)
@@ -101,7 +101,9 @@ func (v Variable) encodings() []Variable {
 		{v.Source, v.Name + ".in_query", url.QueryEscape(v.Value)},
 		{v.Source, v.Name + ".in_path", url.PathEscape(v.Value)},
 		{v.Source, v.Name + ".decoded", decoded},
-		{v.Source, v.Name + ".hex", hex.EncodeToString([]byte(v.Value))},
+		{v.Source, v.Name + ".with_plus", strings.ReplaceAll(v.Value, " ", "+")}, // a form's value, once it is unescaped
+		{v.Source, v.Name + ".joined", lineBreak.ReplaceAllString(v.Value, "")},
+		{v.Source, v.Name + hexSuffix, hex.EncodeToString([]byte(v.Value))},
 	}
 }
 
@@ -122,15 +124,27 @@ func asciiJSON(text string) string {
 	return escaped.String()
 }
 
+// slicePattern matches the placeholder of a piece, such as env.KEY[4:20].
+var slicePattern = regexp.MustCompile(`^(.+)\[(\d{1,9}):(\d{1,9})\]$`)
+
 // Lookup returns the value of a placeholder, such as env.DATABASE_URL.password.
 func Lookup(variables []Variable, placeholder string) (value string, found bool) {
+	if match := slicePattern.FindStringSubmatch(placeholder); match != nil {
+		whole, found := Lookup(variables, match[1])
+		from, _ := strconv.Atoi(match[2]) // the pattern has only digits there
+		to, _ := strconv.Atoi(match[3])
+		if !found || from > to || to > len(whole) {
+			return "", false
+		}
+		return whole[from:to], true
+	}
 	for _, variable := range variables {
 		if !strings.HasPrefix(placeholder, variable.Source+"."+variable.Name) {
 			continue
 		}
 		for _, part := range variable.parts() {
 			for _, each := range part.forms() {
-				if each.placeholder == "${"+placeholder+"}" {
+				if each.placeholder == placeholder {
 					return each.text, true
 				}
 			}
@@ -148,22 +162,60 @@ const wellKnown = "lostreply postgresql localhost 127.0.0.1 production developme
 // form is one encoding of a secret, such as its URL-escaped text, together with the strings that replace it.
 type form struct {
 	text        string
-	secret      string // the text before it was encoded
-	shown       string // in reports
-	placeholder string // in files
+	readable    string        // the text before it was written in hex or base64
+	random      func() []bool // randomBytes of readable, computed on first use
+	secret      string        // the text before any encoding
+	shown       string        // in reports
+	placeholder string        // in files, without ${}
+	inQuery     string        // the placeholder for the URL-escaped secret; only in the form that is the secret itself
 	wholeWord   bool
 	edges       edges // only in base64
+	// isCredential means that even the ordinary words in it are secret, as in a passphrase.
+	isCredential bool
+	// onlyTokens means that only its random parts are secret.
+	onlyTokens bool
 }
 
-// Set is an immutable set of strings to redact.
-type Set struct {
-	forms   []form
-	byStart map[string][]form // by the first minLength bytes; the longest first
+// forms returns each encoding of v, and the base64 of each.
+func (v Variable) forms() (forms []form) {
+	placeholder := func(each Variable) string { return each.Source + "." + each.Name }
+	for _, each := range v.encodings() {
+		readable := each.Value
+		if each.Name == v.Name+hexSuffix {
+			readable = v.Value
+		}
+		forms = append(forms, form{
+			text: each.Value, readable: readable, placeholder: placeholder(each),
+			wholeWord: ordinaryPattern.MatchString(each.Value),
+		})
+		for _, digits := range each.inBase64() {
+			forms = append(forms,
+				form{text: digits.Value, readable: readable, placeholder: placeholder(digits.Variable), edges: digits.edges})
+		}
+	}
+	forms[0].inQuery = placeholder(v) + ".in_query"
+	return forms
 }
 
-// Of returns the set of secrets among the variables' values. If several variables share a value, the first one names
-// it. File paths are not secrets; relative paths are resolved against the given directories.
-func Of(variables []Variable, folders ...string) *Set {
+// formsOf returns the distinct forms of a variable that are long enough to count as a secret.
+func formsOf(variable Variable, shown string) (forms []form) {
+	if len(variable.Value) < minLength {
+		return nil
+	}
+	isCredential := variable.IsCredential()
+	for _, each := range variable.forms() {
+		known := slices.ContainsFunc(forms, func(f form) bool { return f.text == each.text })
+		if !known && len(each.text) >= minLength {
+			each.secret, each.shown, each.isCredential = variable.Value, shown, isCredential
+			each.random = sync.OnceValue(func() []bool { return randomBytes(each.readable) })
+			forms = append(forms, each)
+		}
+	}
+	return forms
+}
+
+// formsOfAll returns the forms of the variables, and then those of their parts. Paths have none.
+func formsOfAll(variables []Variable, folders []string) []form {
 	var whole, parts []form
 	for _, variable := range variables {
 		if isPath(variable.Value, folders) {
@@ -176,35 +228,7 @@ func Of(variables []Variable, folders ...string) *Set {
 			}
 		}
 	}
-	return newSet(append(whole, parts...)).Except(wellKnown)
-}
-
-// forms returns each encoding of v, and the base64 of each.
-func (v Variable) forms() (forms []form) {
-	placeholder := func(each Variable) string { return "${" + each.Source + "." + each.Name + "}" }
-	for _, each := range v.encodings() {
-		isOrdinary := ordinaryPattern.MatchString(each.Value)
-		forms = append(forms, form{text: each.Value, placeholder: placeholder(each), wholeWord: isOrdinary})
-		for _, digits := range each.inBase64() {
-			forms = append(forms, form{text: digits.Value, placeholder: placeholder(digits.Variable), edges: digits.edges})
-		}
-	}
-	return forms
-}
-
-// formsOf returns the distinct forms of a variable that are long enough to count as a secret.
-func formsOf(variable Variable, shown string) (forms []form) {
-	if len(variable.Value) < minLength {
-		return nil
-	}
-	for _, each := range variable.forms() {
-		known := slices.ContainsFunc(forms, func(f form) bool { return f.text == each.text })
-		if !known && len(each.text) >= minLength {
-			each.secret, each.shown = variable.Value, shown
-			forms = append(forms, each)
-		}
-	}
-	return forms
+	return append(whole, parts...)
 }
 
 // isPath reports whether value is an existing path, an absolute path whose parent exists, or a list of paths such as
@@ -220,112 +244,4 @@ func isPath(value string, folders []string) bool {
 	return slices.ContainsFunc(filepath.SplitList(value), func(path string) bool {
 		return exists(path) || filepath.IsAbs(path) && filepath.Dir(path) != "/" && exists(filepath.Dir(path))
 	})
-}
-
-func newSet(forms []form) *Set {
-	slices.SortStableFunc(forms, func(a, b form) int { return cmp.Compare(len(b.text), len(a.text)) })
-	s := &Set{forms, map[string][]form{}}
-	for _, each := range forms {
-		s.byStart[each.text[:minLength]] = append(s.byStart[each.text[:minLength]], each)
-	}
-	return s
-}
-
-// Except returns a copy of the set without the values that occur in public, such as a file that the user wrote.
-func (s *Set) Except(public string) *Set {
-	isPublic := map[string]bool{} // a secret has many forms, and public may be long
-	return newSet(items.Filter(s.forms, func(f form) bool {
-		if _, isKnown := isPublic[f.secret]; !isKnown {
-			isPublic[f.secret] = strings.Contains(public, f.secret)
-		}
-		return !isPublic[f.secret]
-	}))
-}
-
-// WithPasswords returns a copy of the set that includes passwords generated by lostreply. Reports show them as
-// PASSWORD.
-func (s *Set) WithPasswords(passwords ...string) *Set {
-	forms := slices.Clone(s.forms)
-	for _, password := range passwords {
-		forms = append(forms, formsOf(Variable{Value: password}, "PASSWORD")...)
-	}
-	return newSet(forms)
-}
-
-// Parameterize replaces the secrets in a text by placeholders, which Lookup resolves.
-func (s *Set) Parameterize(text string) string {
-	return s.replace(text, func(f form) (string, edges) { return f.placeholder, edges{} })
-}
-
-// replace substitutes the result of by for each secret in text, and for the edges that by returns. It makes a single
-// pass regardless of the number of secrets, because one run may record 100,000 strings.
-func (s *Set) replace(text string, by func(form) (string, edges)) string {
-	var result strings.Builder
-	copied := 0
-	for at := 0; at+minLength <= len(text); at++ {
-		for _, each := range s.byStart[text[at:at+minLength]] {
-			end := at + len(each.text)
-			inWord := isAlphanumeric(text, at-1) || isAlphanumeric(text, end)
-			if strings.HasPrefix(text[at:], each.text) && !(each.wholeWord && inWord) {
-				replacement, shared := by(each)
-				at, end = shared.widen(text, at, end)
-				result.WriteString(text[copied:max(at, copied)] + replacement) // two secrets may share a digit
-				copied, at = end, end-1
-				break
-			}
-		}
-	}
-	return result.String() + text[copied:]
-}
-
-// isAlphanumeric reports whether text[i] is a letter or digit. The n of an escaped newline does not count.
-func isAlphanumeric(text string, i int) bool {
-	if i < 0 || i >= len(text) || i > 0 && text[i-1] == '\\' {
-		return false
-	}
-	c := text[i]
-	return 'a' <= c && c <= 'z' || 'A' <= c && c <= 'Z' || '0' <= c && c <= '9'
-}
-
-// ellipsis marks where a long text was shortened. The cut may have split a secret.
-const ellipsis = "…"
-
-// Redact replaces each secret in text with its variable's name. It also replaces partial secrets next to the ellipsis
-// of a truncated string.
-func (s *Set) Redact(text string) string {
-	return s.replace(s.concealCuts(s.unwrap(text)), func(f form) (string, edges) { return f.shown, f.edges })
-}
-
-func (s *Set) concealCuts(text string) string {
-	if !strings.Contains(text, ellipsis) {
-		return text
-	}
-	parts := strings.Split(text, ellipsis)
-	for i := range parts {
-		if i < len(parts)-1 {
-			kept := strings.TrimRight(parts[i], " ")
-			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[len(kept)-n:] })
-			parts[i] = kept[:len(kept)-length] + replacement + parts[i][len(kept):]
-		}
-		if i > 0 {
-			kept := strings.TrimLeft(parts[i], " ")
-			length, replacement := s.longestPart(len(kept), func(n int) string { return kept[:n] })
-			parts[i] = parts[i][:len(parts[i])-len(kept)] + replacement + kept[length:]
-		}
-	}
-	return strings.Join(parts, ellipsis)
-}
-
-// longestPart finds a fragment of a secret at the edge of a truncated string. piece(n) returns the n bytes at that
-// edge, for n up to maxLength. The results are the length of the longest fragment, or 0, and its replacement. Secrets
-// that are URLs or contain spaces are skipped: fragments such as https:// are harmless, and the tokens in them are
-// redacted separately.
-func (s *Set) longestPart(maxLength int, piece func(length int) string) (length int, replacement string) {
-	for _, each := range s.forms {
-		for next := max(length+1, minLength); next <= maxLength && strings.Contains(each.text, piece(next)) &&
-			!strings.Contains(each.secret, "://") && !strings.Contains(each.secret, " "); next++ {
-			length, replacement = next, each.shown
-		}
-	}
-	return length, replacement
 }
