@@ -45,7 +45,7 @@ func reportError(err error) int {
 	switch {
 	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.As(err, new(project.NeedsInput)),
 		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular),
-		errors.As(err, new(image.Unavailable)):
+		errors.Is(err, input.ErrTooLarge), errors.As(err, new(image.Unavailable)):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted

@@ -1,11 +1,9 @@
 package scenario
 
 import (
-	"errors"
 	"fmt"
 	"io/fs"
 	"maps"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -23,6 +21,9 @@ type Variables struct {
 	all     []secret.Variable
 	folders []string         // of the programs
 	project *compose.Project // nil without Compose files
+
+	files        []*dotenvFile
+	repositories []string // whose .env* files are all among them
 }
 
 // Variable sources other than secret.Env. ${env.NAME} falls back to .env if the environment lacks NAME.
@@ -55,32 +56,8 @@ func (v *Variables) Secrets() *secret.Set {
 		text, _ := builtInFiles.ReadFile(file)
 		public = append(public, text...)
 	}
-	return secret.Of(v.all, v.folders...).Except(string(public))
-}
-
-// dotenvLine matches a variable in a .env file. Libraries skip other lines, but Compose's parser would fail at them.
-var dotenvLine = regexp.MustCompile(
-	`(?m)^[ \t]*(?:export +)?([\w.-]+)[ \t]*=[ \t]*(?:'([^']*)'|"((?:\\.|[^"\\])*)"|(.*?))(?:[ \t]+#.*)?[ \t\r]*$`)
-
-// AddFolder adds the .env file in a program's directory, which the program may read itself.
-func (v *Variables) AddFolder(folder string) error {
-	if slices.Contains(v.folders, folder) {
-		return nil
-	}
-	v.folders = append(v.folders, folder)
-	text, err := input.ReadFile(filepath.Join(folder, ".env"))
-	if errors.Is(err, input.ErrIrregular) { // after any other error, a program can't read it either
-		return err
-	}
-	unescape := strings.NewReplacer(`\n`, "\n", `\"`, `"`, `\\`, `\`)
-	for _, match := range slices.Backward(dotenvLine.FindAllStringSubmatch(string(text), -1)) { // the last line wins
-		name, value := match[1], match[2]+unescape.Replace(match[3])+match[4]
-		if _, taken := secret.Lookup(v.all, secret.Env+"."+name); !taken {
-			v.all = append(v.all, secret.Variable{Source: secret.Env, Name: name, Value: value})
-		}
-		v.all = append(v.all, secret.Variable{Source: dotenvSource, Name: name, Value: value})
-	}
-	return nil
+	whole, tokens := v.fromFiles()
+	return secret.Of(slices.Concat(v.all, whole), v.folders...).WithTokens(tokens).Except(string(public))
 }
 
 // AddCompose adds the variables of all services in Compose files.
@@ -170,8 +147,8 @@ func (s *System) completePrograms(problems *problemList) {
 	}
 }
 
-// variablePlaceholder matches ${env.NAME}, ${dotenv.NAME} and ${compose.SERVICE.NAME}.
-var variablePlaceholder = regexp.MustCompile(`\$\{((?:env|dotenv|compose\.[^.}]+)\.([^.}]+)[^}]*)\}`)
+// variablePlaceholder matches ${env.NAME}, ${dotenv.NAME}, ${dotenv:FILE.NAME} and ${compose.SERVICE.NAME}.
+var variablePlaceholder = regexp.MustCompile(`\$\{((?:env|dotenv|dotenv:\w+|compose\.[^.}]+)\.([^.}[]+)[^}]*)\}`)
 
 // fill returns a copy of document with placeholders such as ${env.NAME} expanded. The title, tags and limits are left
 // unexpanded, because reports show them.
@@ -181,7 +158,7 @@ func (v *Variables) fill(document *yaml.Document, problems *problemList) *yaml.D
 		copied := *node
 		copied.Value = variablePlaceholder.ReplaceAllStringFunc(node.Value, func(text string) string {
 			match := variablePlaceholder.FindStringSubmatch(text)
-			value, found := secret.Lookup(v.all, match[1])
+			value, found := v.valueOf(match[1])
 			if !found {
 				problems.addf(
 					document.PositionOf(node),
