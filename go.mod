@@ -10,7 +10,7 @@ require (
 	github.com/aws/aws-sdk-go-v2/service/sqs v1.55.6 // a client of SQS, in tests
 	github.com/aymanbagabas/go-udiff v0.4.2 // differences, line by line
 	github.com/bufbuild/protocompile v0.14.1 // reads .proto files
-	github.com/compose-spec/compose-go/v2 v2.18.0 // reads Compose files
+	github.com/compose-spec/compose-go/v2 v2.18.0 // reads Compose and .env files
 	github.com/cyphar/filepath-securejoin v0.7.0 // keeps the paths of an image inside its folder
 	github.com/emersion/go-sasl v0.0.0-20241020182733-b788ff22d5a6 // logins at the fake mail server
 	github.com/emersion/go-smtp v0.26.1 // the fake mail server
@@ -23,6 +23,7 @@ require (
 	github.com/google/go-cmp v0.7.0 // readable differences in tests
 	github.com/google/go-containerregistry v0.22.1 // reads images from registries and archives
 	github.com/google/nftables v0.3.0 // the rules of private networks
+	github.com/google/renameio/v2 v2.0.2 // replaces a report only once the new one is complete
 	github.com/jackc/pgx/v5 v5.14.1 // PostgreSQL's driver and protocol
 	github.com/johannesboyne/gofakes3 v1.4.0 // the fake of S3
 	github.com/jsimonetti/rtnetlink/v2 v2.3.0 // the addresses and routes of private networks
@@ -47,7 +48,7 @@ require (
 	golang.org/x/sync v0.25.0 // groups of goroutines with one error
 	golang.org/x/sys v0.51.0 // Linux calls for processes and namespaces
 	golang.org/x/term v0.49.0 // whether output goes to a terminal, and how wide it is
-	golang.org/x/text v0.45.0 // how many digits a currency has
+	golang.org/x/text v0.45.0 // how many digits a currency has, and .env files in UTF-16
 	google.golang.org/grpc v1.86.0 // a gRPC client, in tests
 	google.golang.org/protobuf v1.36.12 // gRPC messages as JSON
 	pgregory.net/rapid v1.3.0 // property tests

@@ -1,15 +1,18 @@
 package cli
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
+	"github.com/google/renameio/v2"
+
+	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/report"
 )
 
@@ -34,10 +37,18 @@ type outputFlags struct {
 
 // reports writes the results of one run in all chosen formats.
 type reports struct {
-	dir       string // for results and histories; empty to save none
-	reporters []report.Reporter
-	files     []io.Closer
-	saveErr   error
+	dir         string // for results and histories; empty to save none
+	reporters   []report.Reporter
+	files       []*reportFile
+	stepSummary *os.File // nil outside GitHub Actions
+	saveErr     error
+}
+
+// reportFile collects a report until the run ends. The previous one stays until the new one is on the disk, which may be
+// full.
+type reportFile struct {
+	path string
+	text bytes.Buffer
 }
 
 // open makes the reporters, before anything runs. It fails if the flags are wrong, or if a file can't be written.
@@ -69,18 +80,10 @@ func (o outputFlags) open(options report.Options) (*reports, error) {
 	default:
 		r.reporters = append(r.reporters, report.NewText(os.Stdout, options))
 	}
-	stepSummary := os.Getenv("GITHUB_STEP_SUMMARY") // GitHub shows this file below the step
-	var err error
 	for _, format := range formats {
-		if format.Name == "github" && stepSummary != "" && err == nil {
-			err = r.addFile(stepSummary, os.O_APPEND, format, options)
+		if err := errors.Join(r.addStepSummary(format, options), r.addFile(format, options)); err != nil {
+			return nil, errors.Join(usageError{fmt.Errorf("write a report: %w", err)}, r.closeFiles())
 		}
-		if o.Out != "" && err == nil {
-			err = r.addFile(filepath.Join(o.Out, format.File), os.O_TRUNC, format, options)
-		}
-	}
-	if err != nil {
-		return nil, errors.Join(err, r.closeFiles())
 	}
 	return r, nil
 }
@@ -105,16 +108,45 @@ func ensureWritable(flag, dir string) error {
 	return errors.Join(probe.Close(), os.Remove(probe.Name()))
 }
 
-func (r *reports) addFile(path string, mode int, format report.Format, options report.Options) error {
-	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
-		return usageError{fmt.Errorf("write a report: %w", err)}
+// addStepSummary appends the format github to the file that GitHub shows below the step.
+func (r *reports) addStepSummary(format report.Format, options report.Options) (err error) {
+	path := os.Getenv("GITHUB_STEP_SUMMARY")
+	if format.Name != "github" || path == "" {
+		return nil
 	}
-	file, err := os.OpenFile(path, os.O_WRONLY|os.O_CREATE|mode, 0o644)
-	if err != nil {
-		return usageError{fmt.Errorf("write a report: %w", err)}
+	if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
+		return err
+	}
+	if r.stepSummary, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_APPEND, 0o644); err == nil {
+		r.reporters = append(r.reporters, format.New(r.stepSummary, options))
+	}
+	return err
+}
+
+func (r *reports) addFile(format report.Format, options report.Options) error {
+	if r.dir == "" {
+		return nil
+	}
+	file := &reportFile{path: filepath.Join(r.dir, format.File)}
+	if info, err := os.Stat(file.path); err == nil && info.IsDir() {
+		return fmt.Errorf("%s is a directory", file.path)
 	}
 	r.files = append(r.files, file)
-	r.reporters = append(r.reporters, format.New(file, options))
+	r.reporters = append(r.reporters, format.New(&file.text, options))
+	return input.Check(file.path)
+}
+
+// replaceFile writes a file, or leaves the previous one as it is.
+func replaceFile(path string, data []byte) error {
+	if err := input.Check(path); err != nil { // a rename would replace a device such as /dev/null
+		return err
+	}
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		path = target
+	}
+	if err := renameio.WriteFile(path, data, 0o644); err != nil {
+		return fmt.Errorf("%s is unchanged: %w", path, err)
+	}
 	return nil
 }
 
@@ -134,15 +166,17 @@ func (r *reports) close(end report.End) error {
 	for _, reporter := range r.reporters {
 		errs = append(errs, reporter.Close(end))
 	}
+	for _, file := range r.files {
+		errs = append(errs, replaceFile(file.path, file.text.Bytes()))
+	}
 	return errors.Join(append(errs, r.closeFiles())...)
 }
 
 func (r *reports) closeFiles() error {
-	var errs []error
-	for _, file := range r.files {
-		errs = append(errs, file.Close())
+	if r.stepSummary == nil {
+		return nil
 	}
-	return errors.Join(errs...)
+	return r.stepSummary.Close()
 }
 
 // saveResult writes a result, with its history, as JSON.
@@ -155,5 +189,5 @@ func saveResult(dir string, r report.Result) error {
 	if err != nil {
 		return fmt.Errorf("save the result of %s: %w", r.Scenario, err)
 	}
-	return os.WriteFile(name+".json", append(data, '\n'), 0o644)
+	return replaceFile(name+".json", append(data, '\n'))
 }
