@@ -20,7 +20,7 @@ func (c *diffCommand) Run() error {
 		return usageError{err}
 	}
 	for _, line := range changes {
-		fmt.Println(line)
+		printLine(line)
 	}
 	if len(changes) > 0 {
 		return status(exitFailed)

@@ -153,7 +153,7 @@ func (e *evidenceRun) addResult(r report.Result) {
 	}
 	if r.Skipped != "" {
 		e.skipped++
-		fmt.Printf("skip %s: %s\n", r.Scenario, r.Skipped)
+		printf("skip %s: %s\n", r.Scenario, r.Skipped)
 		return
 	}
 	failing := r.Verdict == check.Fail && preFix == nil && e.command.Into == ""
@@ -191,11 +191,11 @@ func (e *evidenceRun) addResult(r report.Result) {
 // syncSummary writes or compares SUMMARY.md.
 func (e *evidenceRun) syncSummary() {
 	if e.skipped > 0 {
-		fmt.Printf("skip %s: it lists all scenarios, and some were skipped\n", summaryFile)
+		printf("skip %s: it lists all scenarios, and some were skipped\n", summaryFile)
 		return
 	}
 	if e.command.Write && len(e.failing)+len(e.errs) > 0 {
-		fmt.Printf("%s was not updated: some scenarios did not pass\n", summaryFile)
+		printf("%s was not updated: some scenarios did not pass\n", summaryFile)
 		return
 	}
 	e.syncFile(summaryFile, "", report.SummaryPage(e.results), func(old, new []byte) []string {
@@ -207,9 +207,9 @@ func (e *evidenceRun) syncSummary() {
 // difference. The parameter source is the scenario's file; it is empty for the summary page.
 func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference func(old, new []byte) []string) {
 	if e.command.Write {
-		err := errors.Join(input.Check(path), os.MkdirAll(filepath.Dir(path), 0o755))
+		err := os.MkdirAll(filepath.Dir(path), 0o755)
 		if err == nil {
-			err = os.WriteFile(path, fresh, 0o644)
+			err = replaceFile(path, fresh)
 		}
 		if err != nil {
 			e.errs = append(e.errs, fmt.Errorf("write evidence: %w", err))
@@ -220,17 +220,17 @@ func (e *evidenceRun) syncFile(path, source string, fresh []byte, difference fun
 	switch {
 	case errors.Is(err, os.ErrNotExist):
 		e.missing++
-		fmt.Printf("NEW %s: no evidence yet, write it with `%s`\n", path, e.command.writeCommand(source))
+		printf("NEW %s: no evidence yet, write it with `%s`\n", path, e.command.writeCommand(source))
 	case err != nil:
 		e.errs = append(e.errs, fmt.Errorf("read evidence: %w", err))
 	case bytes.Equal(committed, fresh):
 		e.equal++
-		fmt.Printf("same %s\n", path)
+		printf("same %s\n", path)
 	default:
 		e.differ++
-		fmt.Printf("DIFFERS %s\n", path)
+		printf("DIFFERS %s\n", path)
 		for _, line := range difference(committed, fresh) {
-			fmt.Println("  " + line)
+			printLine("  " + line)
 		}
 	}
 }
@@ -253,12 +253,12 @@ func (c *evidenceCommand) writeCommand(source string) string {
 // finish prints the summary, and returns the exit status.
 func (e *evidenceRun) finish(reported int) error {
 	for _, path := range e.stale {
-		fmt.Printf("STALE %s: no scenario produces this evidence any more: delete it\n", path)
+		printf("STALE %s: no scenario produces this evidence any more: delete it\n", path)
 	}
 	if e.command.Write {
-		fmt.Printf("wrote the evidence of %s\n", pluralise(reported-e.skipped-len(e.failing), "scenario"))
+		printf("wrote the evidence of %s\n", pluralise(reported-e.skipped-len(e.failing), "scenario"))
 		if len(e.failing) > 0 {
-			fmt.Printf("NOT WRITTEN, because it fails: %s: fix that and write again; to keep a failure for "+
+			printf("NOT WRITTEN, because it fails: %s: fix that and write again; to keep a failure for "+
 				"comparison, write it elsewhere with --into DIR\n", strings.Join(e.failing, ", "))
 		}
 	} else {

@@ -36,7 +36,7 @@ func (c *initCommand) Run(ctx context.Context) error {
 		fmt.Println(file + " has no check yet, so it can't run. Add one: see its comments")
 	}
 	for _, note := range files.Notes {
-		fmt.Println("note   " + strings.ReplaceAll(note, "\n", "\n       "))
+		printLine("note   " + strings.ReplaceAll(note, "\n", "\n       "))
 	}
 	run := commandName() + " run --quick"
 	if c.Out != "" {

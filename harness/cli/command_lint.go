@@ -2,7 +2,6 @@ package cli
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
@@ -36,9 +35,9 @@ func (c *lintCommand) Run() error {
 	}
 	warnings = warnings.Sorted() // also deduplicates: the cases of a matrix have the same warnings
 	for _, warning := range warnings {
-		fmt.Printf("%s: warning: %s\n", warning.At, warning.Message)
+		printf("%s: warning: %s\n", warning.At, warning.Message)
 	}
-	fmt.Printf("checked %s of %s: no errors, %s\n", pluralise(len(chosen.scenarios), "scenario"),
+	printf("checked %s of %s: no errors, %s\n", pluralise(len(chosen.scenarios), "scenario"),
 		pluralise(len(chosen.systems), "system"), pluralise(len(warnings), "warning"))
 	if c.Strict && len(warnings) > 0 {
 		return status(exitFailed)

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"fmt"
 	"strings"
 	"unicode/utf8"
 )
@@ -37,13 +36,13 @@ func (c *listCommand) Run() error {
 		if len(notes) > 0 {
 			note = " (" + strings.Join(notes, ", ") + ")"
 		}
-		fmt.Printf("%-*s  %-*s  %s%s\n", systemWidth, s.System.Name.Value, nameWidth, s.Name(), s.Title, note)
+		printf("%-*s  %-*s  %s%s\n", systemWidth, s.System.Name.Value, nameWidth, s.Name(), s.Title, note)
 	}
 	if len(chosen.leftOut) > 0 {
-		fmt.Printf("left out, tagged slow: %s\n", summariseNames(chosen.leftOut))
+		printf("left out, tagged slow: %s\n", summariseNames(chosen.leftOut))
 	}
 	if len(chosen.tags) > 0 {
-		fmt.Printf("tags: %s\n", strings.Join(chosen.tags, ", "))
+		printf("tags: %s\n", strings.Join(chosen.tags, ", "))
 	}
 	return nil
 }

@@ -161,7 +161,7 @@ func (c *runCommand) dryRun(ctx context.Context, chosen selected) error {
 				text.Result(r)
 				return
 			}
-			fmt.Printf("CASE %s :: %s\n  %s\n", r.Scenario, r.Title, strings.Join(report.DryRun(r, c.Verbose), "\n  "))
+			printf("CASE %s :: %s\n  %s\n", r.Scenario, r.Title, strings.Join(report.DryRun(r, c.Verbose), "\n  "))
 		})
 	})
 	if ctx.Err() != nil {

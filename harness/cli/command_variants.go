@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"fmt"
@@ -56,8 +57,8 @@ func (c *variantsCommand) Run(ctx context.Context) error {
 func (r *variantsRun) finish(dir string) error {
 	coverage := r.coverage.Report(r.plan.excuses, r.plan.notChosen, r.plan.complete && r.skipped == 0)
 	summary := mutation.Summary(r.tally, coverage)
-	fmt.Print(coverage.Listing(r.plan.complete))
-	fmt.Print(r.plan.note())
+	printf("%s", coverage.Listing(r.plan.complete))
+	printf("%s", r.plan.note())
 	fmt.Println(summary)
 	if dir != "" {
 		page := mutation.Page{Rows: r.rows, Coverage: coverage, Complete: r.plan.complete, Summary: summary}
@@ -75,13 +76,12 @@ func (r *variantsRun) finish(dir string) error {
 	return nil
 }
 
-func writePage(path string, page mutation.Page) (err error) {
-	file, err := os.Create(path)
-	if err != nil {
-		return fmt.Errorf("write the page of variants: %w", err)
+func writePage(path string, page mutation.Page) error {
+	var text bytes.Buffer
+	if err := page.Write(&text); err != nil {
+		return err
 	}
-	defer func() { err = errors.Join(err, file.Close()) }()
-	return page.Write(file)
+	return replaceFile(path, text.Bytes())
 }
 
 // addCleanRun counts the result of a clean run: a run without a variant. It prints a result that did not pass, because
@@ -91,7 +91,7 @@ func (r *variantsRun) addCleanRun(run mutation.VariantRun) {
 	r.coverage.Add(run, mutation.Clean, true) // true: the scenario was written for the clean build
 	if run.Result.Skipped != "" {
 		r.skipped++
-		fmt.Printf("skip %s: %s\n", run.Result.Scenario, run.Result.Skipped)
+		printf("skip %s: %s\n", run.Result.Scenario, run.Result.Skipped)
 		return
 	}
 	r.cleanRuns++

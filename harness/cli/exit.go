@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/input"
@@ -55,8 +54,8 @@ func reportError(err error) int {
 }
 
 func printError(err error) {
-	fmt.Fprintln(os.Stderr, err)
+	logToStderr(err.Error())
 	if errors.As(err, new(store.NoServer)) && !errors.Is(err, context.Canceled) {
-		fmt.Fprintln(os.Stderr, seeDoctor())
+		logToStderr(seeDoctor())
 	}
 }

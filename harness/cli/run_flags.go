@@ -136,8 +136,6 @@ func checkParallel(parallel int) error {
 // runner.Limiter enforces.
 func scenariosAtOnce(parallel int) int { return cmp.Or(parallel, 2*runtime.NumCPU()) }
 
-func logToStderr(line string) { fmt.Fprintln(os.Stderr, line) }
-
 // choose loads the scenarios that are to run with these flags.
 func (f *runFlags) choose(s selection) (selected, error) {
 	chosen, err := s.load()

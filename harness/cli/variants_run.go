@@ -3,7 +3,6 @@ package cli
 import (
 	"context"
 	"errors"
-	"fmt"
 	"runtime"
 	"slices"
 	"sync"
@@ -81,7 +80,7 @@ func (r *variantsRun) collect(ctx context.Context, batches []*batch) error {
 			for _, run := range b.runs {
 				r.addCleanRun(run)
 			}
-			fmt.Printf("clean         scenarios=%d checks=%d failed=%d\n", r.cleanRuns,
+			printf("clean         scenarios=%d checks=%d failed=%d\n", r.cleanRuns,
 				r.clean.Passed, r.clean.Failed)
 		case variant < len(r.plan.variants):
 			if err := r.addVariant(r.plan.variants[variant], b); err != nil {

@@ -11,6 +11,7 @@ import (
 	"lostreply/harness/check"
 	"lostreply/harness/history"
 	"lostreply/harness/internal/items"
+	"lostreply/harness/internal/plain"
 )
 
 // outcome is one reported line of a scenario's result: a check, or a reason why the scenario is inconclusive.
@@ -47,7 +48,7 @@ func (o outcome) word() string {
 func (o outcome) passed() string {
 	text := o.word() + " " + o.entry.Line.Statement()
 	if o.entry.Line.Known != "" {
-		text += ": " + o.entry.Line.Known
+		text += ": " + plain.Line(o.entry.Line.Known)
 	}
 	if o.entry.Cause != nil && o.entry.Line.Known != "" {
 		text += fmt.Sprintf("; %s, such as fault %s", o.entry.Cause.summary(), o.entry.Cause.ID)

@@ -15,6 +15,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/plain"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -263,11 +264,28 @@ func (j *jsonReport) Close(end End) error {
 	doc.Verdict = end.verdict(doc.Summary)
 	doc.Notes, doc.Error = end.Notes, end.Error
 	doc.Duration = end.Took.Nanoseconds()
-	encoder := json.NewEncoder(j.out)
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
 	encoder.SetEscapeHTML(false)
 	encoder.SetIndent("", "  ")
 	if err := encoder.Encode(doc); err != nil {
 		return fmt.Errorf("write JSON: %w", err)
 	}
+	if _, err := io.WriteString(j.out, plainJSON(text.String())); err != nil {
+		return fmt.Errorf("write JSON: %w", err)
+	}
 	return nil
+}
+
+// plainJSON escapes what plain.Text would, but keeps the values. The JSON may be printed in a log.
+func plainJSON(text string) string {
+	var escaped strings.Builder
+	for _, r := range strings.ReplaceAll(text, "##[", `#\u0023[`) {
+		if plain.IsControl(r) {
+			fmt.Fprintf(&escaped, `\u%04x`, r)
+		} else {
+			escaped.WriteRune(r)
+		}
+	}
+	return escaped.String()
 }

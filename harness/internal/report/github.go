@@ -5,53 +5,35 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/plain"
 )
 
 // annotations writes text that also contains GitHub's workflow commands. GitHub shows each command as an annotation on
 // a line of the scenario.
-type annotations struct {
-	*textReport
-	runner io.Writer // gets the commands
-}
+type annotations struct{ *textReport }
 
 // NewAnnotated writes text with annotations for GitHub Actions.
 func NewAnnotated(out io.Writer, options Options) Reporter {
-	text := &textReport{out: withoutCommands{out}, options: options, colours: out == os.Stdout}
-	return &annotations{textReport: text, runner: out}
-}
-
-// withoutCommands breaks up everything that GitHub's runner would execute as a command, because the text includes the
-// workers' output. A command begins with "::", after any spaces. The old form "##[" may be anywhere in a line.
-type withoutCommands struct{ out io.Writer }
-
-// Write writes one line.
-func (w withoutCommands) Write(line []byte) (int, error) {
-	text := strings.ReplaceAll(string(line), "##[", "# #[")
-	if bare := strings.TrimLeft(text, " \t"); strings.HasPrefix(bare, "::") {
-		text = strings.Replace(text, "::", ": :", 1)
-	}
-	if _, err := io.WriteString(w.out, text); err != nil {
-		return 0, err
-	}
-	return len(line), nil
+	return &annotations{&textReport{out: out, options: options, colours: out == os.Stdout}}
 }
 
 // Result prints one scenario, then its annotations.
 func (a *annotations) Result(r Result) {
 	a.textReport.Result(r)
 	for _, line := range a.commands(r) {
-		fmt.Fprintln(a.runner, line)
+		fmt.Fprintln(a.out, line)
 	}
 }
 
 // Close prints the error of the run, then the last line.
 func (a *annotations) Close(end End) error {
 	if end.Error != "" {
-		fmt.Fprintln(a.runner, workflowCommand("error", "", 0, "error in lostreply", end.Error))
+		fmt.Fprintln(a.out, workflowCommand("error", "", 0, "error in lostreply", end.Error))
 	}
 	return a.textReport.Close(end)
 }
@@ -100,11 +82,11 @@ func (a *annotations) file(name string) string {
 func workflowCommand(kind, file string, line int, title, message string) string {
 	data := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A")
 	property := strings.NewReplacer("%", "%25", "\r", "%0D", "\n", "%0A", ":", "%3A", ",", "%2C")
-	properties := "title=" + property.Replace(title)
+	properties := "title=" + property.Replace(plain.Line(title))
 	if file != "" {
-		properties = fmt.Sprintf("file=%s,line=%d,%s", property.Replace(file), max(line, 1), properties)
+		properties = fmt.Sprintf("file=%s,line=%d,%s", property.Replace(plain.Line(file)), max(line, 1), properties)
 	}
-	return fmt.Sprintf("::%s %s::%s", kind, properties, data.Replace(message))
+	return fmt.Sprintf("::%s %s::%s", kind, properties, data.Replace(plain.Text(message)))
 }
 
 // maxExplained is how many failed scenarios a step summary explains: GitHub refuses a summary of more than 1 MiB.
@@ -139,7 +121,8 @@ func (s *stepSummary) explain(page *strings.Builder) {
 			page.WriteString("There are more; the log has them all.\n\n")
 			break
 		}
-		fmt.Fprintf(page, "### %s %s\n\n%s\n\n%s\n\n", r.System, r.Scenario, escapeCell(r.Title), fenced(s.explanation(r)))
+		fmt.Fprintf(page, "### %s %s\n\n%s\n\n%s\n\n", asMarkdown(r.System), asMarkdown(r.Scenario),
+			asMarkdown(r.Title), fenced(s.explanation(r)))
 	}
 }
 
@@ -164,11 +147,11 @@ func (s *stepSummary) Close(end End) error {
 		} else if size := r.Search.Size(); size != "" {
 			title += " (" + size + ")"
 		}
-		fmt.Fprintf(&page, "| %s | %s | %s | %s | %d of %d | %s s | %d |\n", verdictWord(r), escapeCell(r.System),
-			escapeCell(r.Scenario), escapeCell(title), Count(r).Passed, len(outcomes(r)), seconds(r.Duration),
+		fmt.Fprintf(&page, "| %s | %s | %s | %s | %d of %d | %s s | %d |\n", verdictWord(r), asMarkdown(r.System),
+			asMarkdown(r.Scenario), asMarkdown(title), Count(r).Passed, len(outcomes(r)), seconds(r.Duration),
 			r.Attempts)
 	}
-	if _, err := io.WriteString(s.out, page.String()); err != nil {
+	if _, err := io.WriteString(s.out, plain.Text(page.String())); err != nil {
 		return fmt.Errorf("write the step summary: %w", err)
 	}
 	return nil
@@ -187,6 +170,14 @@ func (s *stepSummary) explanation(r Result) string {
 		text = strings.ToValidUTF8(text[:maxBytes], "") + "\n…"
 	}
 	return text
+}
+
+// markup matches what could begin emphasis, code, a link or a picture. An underscore inside a word can't.
+var markup = regexp.MustCompile("[\\\\`*~\\[\\]]|&#?\\w+;|\\b_|_\\b|^[#>+-]")
+
+// asMarkdown returns the Markdown that shows a text as it is, on one line.
+func asMarkdown(text string) string {
+	return escapeCell(markup.ReplaceAllString(plain.Line(text), `\$0`))
 }
 
 // fenced makes a code block in Markdown. Its fence is longer than any fence in the text.

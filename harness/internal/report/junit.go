@@ -10,6 +10,7 @@ import (
 	"github.com/jstemmer/go-junit-report/v2/junit"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/plain"
 )
 
 // junitXML writes a suite for each system, and a test case for each scenario. A failed scenario is a failure, and an
@@ -112,12 +113,12 @@ func (j *junitXML) Close(end End) error {
 // seconds formats d with three decimals, the most that the JUnit schema allows.
 func seconds(d time.Duration) string { return fmt.Sprintf("%.3f", d.Seconds()) }
 
-// xmlText replaces the characters that XML does not allow, even escaped.
+// xmlText replaces the characters that XML does not allow, even escaped. The XML may be printed in a log.
 func xmlText(text string) string {
-	return strings.Map(func(r rune) rune {
+	return plain.Text(strings.Map(func(r rune) rune {
 		if r == '\t' || r == '\n' || r >= ' ' && r != 0xFFFE && r != 0xFFFF {
 			return r
 		}
 		return '\uFFFD'
-	}, strings.ToValidUTF8(text, "\uFFFD"))
+	}, strings.ToValidUTF8(text, "\uFFFD")))
 }

@@ -10,6 +10,7 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/history"
+	"lostreply/harness/internal/plain"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/internal/report/trace"
 )
@@ -32,9 +33,9 @@ func NewText(out io.Writer, options Options) Reporter {
 func (t *textReport) Result(r Result) {
 	t.scenarios++
 	t.summary = t.summary.Plus(Count(r))
-	fmt.Fprintf(t.out, "CASE %s :: %s\n", r.Scenario, r.Title)
+	t.printf("CASE %s :: %s\n", r.Scenario, r.Title)
 	if r.Skipped != "" {
-		fmt.Fprintf(t.out, "  skip %s\n", r.Skipped)
+		t.printf("  skip %s\n", r.Skipped)
 		return
 	}
 	if r.Verdict != check.Pass {
@@ -43,13 +44,13 @@ func (t *textReport) Result(r Result) {
 	if r.Verdict != check.Pass && !t.options.Verbose {
 		t.printLines(ShortReport(r)...)
 		if fault := firstFault(r); fault != "" && t.options.Rerun.GoTest == "" {
-			fmt.Fprintf(t.out, "       a fault's run in full: %s   (add --scenario to save it)\n",
+			t.printf("       a fault's run in full: %s   (add --scenario to save it)\n",
 				t.options.Rerun.showCommandFor(r, fault))
 		}
 		if r.HasSearched() && len(r.Failures()) > 0 {
 			fmt.Fprintln(t.out, "       usual causes and their fixes: docs/guides/FIXING.md")
 		}
-		fmt.Fprintf(t.out, "       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
+		t.printf("       run it again: %s   (add -v for details)\n", t.options.Rerun.CommandFor(r))
 		t.printLines(indented(t.options.Rerun.acceptLines(r))...)
 		return
 	}
@@ -60,7 +61,7 @@ func (t *textReport) Result(r Result) {
 		t.printEntry(r, entry)
 	}
 	for _, limit := range r.Limits {
-		fmt.Fprintf(t.out, "  note not proved: %s\n", limit)
+		t.printf("  note not proved: %s\n", limit)
 	}
 	if r.Verdict != check.Pass {
 		t.printLines(indented(t.options.Rerun.acceptLines(r))...)
@@ -69,7 +70,7 @@ func (t *textReport) Result(r Result) {
 		t.printLines(faultLines(r.Search)...)
 	}
 	if t.options.Verbose {
-		fmt.Fprintf(t.out, "  note %s\n", timingNote(r))
+		t.printf("  note %s\n", timingNote(r))
 	}
 	if t.options.Verbose && !r.HasSearched() {
 		t.printLines(trace.Lines(r.History)...)
@@ -92,6 +93,11 @@ func Found(r Result, rerun Rerun) string {
 	return strings.Join(append(lines, indented(last)...), "\n")
 }
 
+// printf prints text without colours.
+func (t *textReport) printf(format string, arguments ...any) {
+	fmt.Fprint(t.out, plain.Text(fmt.Sprintf(format, arguments...)))
+}
+
 func (t *textReport) printLines(lines ...string) {
 	for _, line := range lines {
 		fmt.Fprintf(t.out, "  %s\n", t.coloured(line))
@@ -107,8 +113,9 @@ var wordColours = map[string]*color.Color{
 	"INCONCLUSIVE":                color.New(color.FgYellow, color.Bold),
 }
 
-// coloured gives the first word of a line its colour.
+// coloured gives the first word of a line its colour, and escapes any other control characters.
 func (t *textReport) coloured(line string) string {
+	line = plain.Text(line)
 	word, _, _ := strings.Cut(strings.TrimLeft(line, " "), " ")
 	if !t.colours || wordColours[word] == nil {
 		return line
@@ -131,7 +138,7 @@ func (t *textReport) failureLine(r Result) string {
 
 func (t *textReport) printEntry(r Result, entry Entry) {
 	if entry.Kind != Check && entry.Kind != Inconclusive {
-		fmt.Fprintf(t.out, "  %s %s\n", entry.Kind, entry.Text)
+		t.printf("  %s %s\n", entry.Kind, entry.Text)
 		t.printLines(suggestionOf(entry)...)
 		return
 	}
@@ -142,7 +149,7 @@ func (t *textReport) printEntry(r Result, entry Entry) {
 	}
 	t.printLines(o.word() + " " + o.describe())
 	for _, line := range explanation(r, entry, t.options.Rerun) {
-		if t.colours {
+		if line = plain.Text(line); t.colours {
 			line = color.New(color.Faint).Sprint(line)
 		}
 		fmt.Fprintf(t.out, "       %s\n", line)
@@ -166,7 +173,7 @@ func briefEvent(e history.Event) string {
 // Close prints the notes, a line for each scenario that did not pass, and the summary as the last line.
 func (t *textReport) Close(end End) error {
 	for _, note := range end.Notes {
-		fmt.Fprintf(t.out, "note %s\n", note)
+		t.printf("note %s\n", note)
 	}
 	if t.scenarios > 1 {
 		for _, line := range t.failed {

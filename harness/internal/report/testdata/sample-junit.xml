@@ -14,8 +14,8 @@ ok   push effects (expected=1, actual=1)]]></system-out>
     w1.1: push#1 request, push#1 reply, exit (exit 0)
   last lines of worker w1:
     50% done: a, b
-    ::error::mine
-    ##[error]
+    : :error::mine
+    # #[error]
   run it again: lostreply run --run '^S2\[mode=a,b\]$' scenarios/mail/S2.yaml
 ]]></failure>
 			<system-out><![CDATA[100% of #2 with <tags> & "quotes", and C:\paths
