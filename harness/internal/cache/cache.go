@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/gofrs/flock"
+	"golang.org/x/sys/unix"
 
 	"lostreply/harness/realtime"
 )
@@ -43,6 +44,9 @@ func Use(folder string) (release func() error, err error) {
 	if err == nil {
 		err = MakePrivateDir(folder, 0o700) // lostreply executes files from it, so no other user may write there
 	}
+	if err == nil {
+		err = checkWritable(folder)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("create the cache: %w; set XDG_CACHE_HOME to another folder", err)
 	}
@@ -61,6 +65,21 @@ func Use(folder string) (release func() error, err error) {
 		}
 		return nil
 	}, nil
+}
+
+// checkWritable returns an error if the cache or one of its sections is read-only, as after a run with sudo.
+func checkWritable(folder string) error {
+	sections, err := os.ReadDir(folder)
+	paths := []string{folder}
+	for _, each := range sections {
+		paths = append(paths, filepath.Join(folder, each.Name()))
+	}
+	for _, path := range paths {
+		if err := unix.Access(path, unix.W_OK); err != nil && !errors.Is(err, fs.ErrNotExist) {
+			return &fs.PathError{Op: "write to", Path: path, Err: err}
+		}
+	}
+	return err
 }
 
 // MakePrivateDir creates a directory. If the directory exists, MakePrivateDir checks that only this user can write to
@@ -142,7 +161,9 @@ func RecordSize(entry string) error {
 // size is the size of a file, or of all files in a directory, in bytes.
 func size(path string) (total int64, err error) {
 	if noted, err := os.ReadFile(filepath.Join(path, sizeFile)); err == nil {
-		return strconv.ParseInt(string(noted), 10, 64)
+		if total, err := strconv.ParseInt(string(noted), 10, 64); err == nil {
+			return total, nil
+		}
 	}
 	err = filepath.WalkDir(path, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil || entry.IsDir() {

@@ -89,13 +89,13 @@ func (b *Builder) Build(
 	hash, err := b.sourceHash(ctx, program)
 	if err == nil {
 		folder := b.folderOf(hash, edited)
-		if !cache.Touch(folder) {
+		if !cache.IsIntact(folder) {
 			onCompile()
 			if mutation != nil {
 				b.compileExpected(ctx, program)
 			}
 		}
-		if !cache.Touch(folder) {
+		if !cache.IsIntact(folder) {
 			err = compile(ctx, program, edited, folder)
 		}
 		if err == nil {
@@ -107,7 +107,7 @@ func (b *Builder) Build(
 
 // folderOf returns the place in the cache for sources with this hash and these edited files.
 func (b *Builder) folderOf(hash string, edited map[string][]byte) string {
-	parts := []string{hash}
+	parts := []string{cache.ManifestFile, hash} // a version without manifests can't use this entry
 	for _, path := range slices.Sorted(maps.Keys(edited)) {
 		parts = append(parts, path, string(edited[path]))
 	}
@@ -124,7 +124,7 @@ func (b *Builder) compileExpected(ctx context.Context, program Program) {
 	for _, mutation := range known.expected {
 		edited, err := Apply(program.Root, mutation)
 		folder := b.folderOf(known.hash, edited)
-		if err == nil && !slices.Contains(folders, folder) && !cache.Touch(folder) &&
+		if err == nil && !slices.Contains(folders, folder) && !cache.IsIntact(folder) &&
 			carrier.add(filepath.Base(folder), edited) {
 			folders = append(folders, folder)
 		}
@@ -140,6 +140,7 @@ func onlyFile(folder string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("find the built program: %w", err)
 	}
+	files = slices.DeleteFunc(files, func(file os.DirEntry) bool { return file.Name() == cache.ManifestFile })
 	if len(files) != 1 {
 		return "", fmt.Errorf("%s has %d files, not one: delete it", folder, len(files))
 	}
@@ -198,7 +199,7 @@ func compile(ctx context.Context, program Program, edited map[string][]byte, fol
 		if err := errors.Join(os.Mkdir(next, 0o755), os.Link(binary, link)); err != nil {
 			return err
 		}
-		if err := os.Rename(next, folder); err != nil && !cache.Touch(folder) { // another process may have been faster
+		if err := cache.Publish(next, folder); err != nil {
 			return err
 		}
 	}

@@ -103,6 +103,17 @@ func TestBuildCache(t *testing.T) {
 	}
 }
 
+func TestADamagedBinaryIsBuiltAgain(t *testing.T) {
+	cache, program := t.TempDir(), build.Program{Root: checkout(t), Package: courier}
+	want, binary, _ := says(t, cache, program, nil)
+	if err := os.Truncate(binary, 100); err != nil {
+		t.Fatal(err)
+	}
+	if got, _, built := says(t, cache, program, nil); got != want || !built {
+		t.Errorf("it says %q, and was built: %t", got, built)
+	}
+}
+
 // One binary carries the mutations of functions, and each has only its own bug. One that does not compile spoils no
 // other.
 func TestOneBuildCarriesSeveralMutations(t *testing.T) {

@@ -38,7 +38,7 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 	}
 	key := installKey(packages)
 	folder := filepath.Join(cacheDir, "npm", key)
-	if cache.Touch(folder) {
+	if cache.IsIntact(folder) {
 		return folder, nil
 	}
 	for _, name := range []string{"npm", "locks", "scratch"} {
@@ -51,7 +51,7 @@ func (i *Installer) Install(ctx context.Context, packages map[string]string) (st
 		return "", err
 	}
 	defer unlock()
-	if cache.Touch(folder) { // another process may have installed them
+	if cache.IsIntact(folder) { // another process may have installed them
 		return folder, nil
 	}
 	return folder, i.installInto(ctx, filepath.Join(cacheDir, "scratch"), folder, packages)
@@ -80,7 +80,7 @@ func (i *Installer) installInto(ctx context.Context, scratch, folder string, pac
 	if err := os.Chmod(tempDir, 0o755); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
-	if err := os.Rename(tempDir, folder); err != nil {
+	if err := cache.Publish(tempDir, folder); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
 	if i.Log != nil {

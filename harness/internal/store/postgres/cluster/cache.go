@@ -49,8 +49,10 @@ func fromCache(ctx context.Context, options Options, sources []source) (Binaries
 			continue
 		}
 		folder := cachedBinaries(options, candidate)
-		binaries, err := probe(ctx, filepath.Join(folder, "bin"))
-		if err == nil && cache.Touch(folder) {
+		if !cache.IsIntact(folder) {
+			continue
+		}
+		if binaries, err := probe(ctx, filepath.Join(folder, "bin")); err == nil {
 			binaries.source = candidate.name + ", cached"
 			binaries.options, binaries.entry = options, folder
 			options.Log("postgres: " + describe(binaries))
@@ -90,5 +92,5 @@ func replace(finished, final string) error {
 	if err := os.RemoveAll(final); err != nil {
 		return err
 	}
-	return os.Rename(finished, final)
+	return cache.Publish(finished, final)
 }

@@ -38,7 +38,7 @@ func preparedPath(binaries Binaries) string {
 // of it, because initdb takes seconds.
 func preparedDataDir(ctx context.Context, binaries Binaries, runAs identity, base string) (string, error) {
 	final := preparedPath(binaries)
-	if cache.Touch(final) {
+	if cache.IsIntact(final) {
 		return final, nil
 	}
 	unlock, err := lockCache(ctx, binaries.options.CacheDir)
@@ -46,7 +46,7 @@ func preparedDataDir(ctx context.Context, binaries Binaries, runAs identity, bas
 		return "", err
 	}
 	defer unlock()
-	if cache.Touch(final) {
+	if cache.IsIntact(final) {
 		return final, nil
 	}
 	binaries.options.Log("postgres: preparing a data directory")

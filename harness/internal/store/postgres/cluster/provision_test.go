@@ -97,6 +97,21 @@ func TestAHalfFilledCacheIsNotUsed(t *testing.T) {
 }
 
 // The cache evicts the least recently used entries.
+func TestADamagedDataDirectoryIsPreparedAgain(t *testing.T) {
+	binaries := realBinaries(t)
+	binaries.options.CacheDir = t.TempDir()
+	for range 2 {
+		server, err := Start(t.Context(), binaries, nil)
+		if err != nil {
+			t.Fatal(err)
+		}
+		damage := os.Remove(filepath.Join(preparedPath(binaries), "global", "pg_control"))
+		if err := errors.Join(server.Close(t.Context()), damage); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
 func TestBinariesAreMarkedAsUsedWhenARunEnds(t *testing.T) {
 	options := Options{CacheDir: t.TempDir(),
 		sources: []source{linkingSource(realBinaries(t), new(atomic.Int32))}}
