@@ -89,6 +89,9 @@ func (s *Service) read(r *http.Request) call {
 	call.parameters = formFields(r.URL.RawQuery)
 	call.sent, call.version = maps.Clone(call.Fields), r.Header.Get("Stripe-Version")
 	s.match(&call)
+	if len(body) > MaxBodyBytes || errors.Is(err, errLongMessage) {
+		s.reportLimit(fmt.Sprintf("a body of more than %d MiB", MaxBodyBytes>>20))
+	}
 	switch {
 	case err != nil:
 		call.reject(http.StatusBadRequest, "the body can't be read: %v", err)
@@ -100,6 +103,12 @@ func (s *Service) read(r *http.Request) call {
 		call.readHeaders(r)
 	}
 	return call
+}
+
+func (s *Service) reportLimit(excess string) {
+	if s.OnLimit != nil {
+		s.OnLimit(fmt.Sprintf("a request to %s has %s", s.name, excess))
+	}
 }
 
 // isDisconnect reports whether a body can't be read because the connection ended. Other errors mean that the body is

@@ -21,6 +21,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
+var errLongMessage = fmt.Errorf("the unzipped message is longer than %d bytes", MaxBodyBytes)
+
 // prefixBytes is the length of the header of each gRPC message: whether it is compressed, and its length
 // (https://github.com/grpc/grpc/blob/master/doc/PROTOCOL-HTTP2.md, "Length-Prefixed-Message").
 const prefixBytes = 5
@@ -59,7 +61,7 @@ func (c *call) unpack(body []byte, compression string) (string, error) {
 			return "", err
 		}
 		if len(message) > MaxBodyBytes {
-			return "", fmt.Errorf("the unzipped message is longer than %d bytes", MaxBodyBytes)
+			return "", errLongMessage
 		}
 	}
 	if c.procedure == nil {

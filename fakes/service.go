@@ -48,6 +48,8 @@ var ErrClosed = errors.New("the service is closed")
 type Service struct {
 	// WebhookConfig must be set before the first call. If it is nil, the service sends no webhooks.
 	WebhookConfig *WebhookConfig
+	// OnLimit is told what exceeds a limit that the real service may not have, before the request is refused. It may be nil.
+	OnLimit func(excess string)
 
 	name        string
 	displayName string

@@ -147,6 +147,9 @@ func (s *Server) recordRefusal(line string, incomplete bool) {
 		stray.Outcome, stray.Violation = history.Replied, "the request is not valid HTTP/1.1; replied: "+line
 		_, _ = fmt.Sscanf(line, "%s %d", new(string), &stray.Status) // net/http writes a valid line
 	}
+	if stray.Status == http.StatusRequestHeaderFieldsTooLarge {
+		s.service.reportLimit(fmt.Sprintf("headers of more than %d KiB", maxHeaderBytes>>10))
+	}
 	s.recordStray(stray)
 }
 

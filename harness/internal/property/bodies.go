@@ -40,7 +40,7 @@ func replyOf(op *history.Operation) any {
 	case received.Body == "":
 		return nil
 	case received.IsTooLong:
-		return lacks("is too long to be recorded")
+		return lacks("is too long to be recorded: the limit is 1 MiB")
 	case received.Encoding == "" || received.Encoding == "identity":
 		return received.Body
 	case received.Encoding != "gzip":
@@ -62,7 +62,8 @@ func requestBodyOf(op *history.Operation) any {
 	whole, _ := op.Request.Content()
 	_, body, _ := strings.Cut(whole, "\n\n")
 	if len(whole) > history.MaxShownBytes {
-		return unrecorded{body, "the body of " + op.Label() + " is too long to be recorded"}
+		const why = "the body of %s is too long to be recorded: the limit is %d KiB"
+		return unrecorded{body, fmt.Sprintf(why, op.Label(), history.MaxShownBytes>>10)}
 	}
 	return orNull(body)
 }

@@ -93,8 +93,8 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 }
 
 // executeWithSidecars runs a scenario while its sidecars run. A sidecar that ends early may have caused every failure,
-// and so may a failed store or a full disk. In these cases the failures are removed, the result is inconclusive, and
-// the error says why.
+// and so may a failed store, a full disk or an exceeded limit. In these cases the failures are removed, the result is
+// inconclusive, and the error says why.
 func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Result, hooks Hooks) error {
 	if hooks.Begin != nil {
 		hooks.Begin(fx)
@@ -108,7 +108,7 @@ func executeWithSidecars(ctx context.Context, fx *fixture.Fixture, r *report.Res
 		addGeneralProblems(fx, r)
 		err = fx.SidecarError()
 	}
-	err = cmp.Or(fx.Stores.Health(ctx), err)
+	err = cmp.Or(fx.LimitError(), fx.Stores.Health(ctx), err)
 	err = cmp.Or(fx.Files.WhyFull(err != nil || slices.ContainsFunc(r.Entries, didNotPass)), err)
 	if err != nil {
 		r.Entries = append(slices.DeleteFunc(r.Entries, didNotPass), inconclusiveEntry(err, fx.Scenario().At))

@@ -635,7 +635,7 @@ func checkPrinted(worker *fixture.Worker, text string) check.Line {
 func inconclusiveIfTruncated(printed []process.Line, line check.Line) check.Line {
 	if slices.ContainsFunc(printed, func(each process.Line) bool { return each.Stream == process.Note }) {
 		line.Verdict = check.Inconclusive
-		line.Why = "the output was truncated, and the text may be in the dropped part: print less, " +
+		line.Why = "the output was truncated at the limit of 16 MiB, and the text may be in the dropped part: print less, " +
 			"or wait for the line (wait: {worker: …, line: …})"
 	}
 	return line

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"lostreply/harness/internal/store"
 	"lostreply/harness/network"
 )
 
@@ -160,6 +161,10 @@ func (in *login) greet() error {
 	}
 	f := &fields{rest: greeting}
 	if f.uint(1) == errHeader {
+		const tooManyConnections = 1040
+		if f.uint(2) == tooManyConnections {
+			in.client.Abort(store.TooManyConnections("MySQL"))
+		}
 		return errors.Join(errors.New("the server refuses the connection"), in.send(greeting))
 	}
 	f.terminated() // the version

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strconv"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -35,7 +36,8 @@ var storageOptions = strings.Fields(`--innodb-data-file-path=ibdata1:6M:autoexte
 
 // serverOptions contains the mariadbd flags. They enable full row logging, raise timeouts so that connections survive
 // months of virtual time, and disable persistent statistics, which would leak between runs.
-var serverOptions = strings.Fields(`--skip-networking --default-time-zone=+00:00 --max-connections=500
+var serverOptions = strings.Fields(`--skip-networking --default-time-zone=+00:00 --max-connections=` +
+	strconv.Itoa(store.ServerConnections) + `
 	--binlog-format=ROW --binlog-row-metadata=FULL --binlog-checksum=NONE --binlog-annotate-row-events=0
 	--log-bin-trust-function-creators --wait-timeout=31536000 --interactive-timeout=31536000 --connect-timeout=31536000
 	--innodb-stats-persistent=0 --innodb-buffer-pool-dump-at-shutdown=0 --innodb-buffer-pool-load-at-startup=0
@@ -113,7 +115,7 @@ func (s *server) install(ctx context.Context, cacheDir string) (string, error) {
 		return "", err
 	}
 	defer unlock()
-	if cache.Touch(entry) {
+	if cache.IsIntact(entry) {
 		return entry, nil
 	}
 	installer := filepath.Join(filepath.Dir(program), "../bin/mariadb-install-db")
@@ -131,7 +133,7 @@ func (s *server) install(ctx context.Context, cacheDir string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return entry, os.Rename(partial, entry)
+	return entry, cache.Publish(partial, entry)
 }
 
 // start starts the server, and waits until it accepts connections.

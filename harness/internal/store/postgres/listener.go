@@ -40,6 +40,7 @@ func (d *database) listen(ctx context.Context, client store.Client, beforeQuery 
 		SessionBase: d.sessionBase(), Password: client.Password, Authority: client.Authority, Refuses: client.Refuses,
 		Login:          wire.Login{Database: d.name, User: cluster.Role(d.spec.Superuser), AnyUser: d.spec.Superuser},
 		OnDatabaseName: func(name string) { d.checkName(name, client.Abort) },
+		OnFull:         func() { client.Abort(store.TooManyConnections("PostgreSQL")) },
 		Events:         sqltext.NamedEvents(d.spec.Scenario, d.spec.Name), Ignore: d.spec.Ignore,
 		Observe: func(statement wire.Statement) {
 			beforeQuery()

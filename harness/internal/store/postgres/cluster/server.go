@@ -18,6 +18,7 @@ import (
 
 	"lostreply/harness/internal/sandbox/process"
 	"lostreply/harness/internal/sandbox/virtual"
+	"lostreply/harness/internal/store"
 	"lostreply/harness/realtime"
 )
 
@@ -37,8 +38,6 @@ const (
 	serverPort = 5432
 	socketName = ".s.PGSQL.5432"
 )
-
-const maxConnections = 200
 
 // Server is a PostgreSQL server that lostreply has started. Its data and its socket are in a directory of its
 // own. It ends when this process does, even if that is killed.
@@ -132,7 +131,7 @@ func (s *Server) launch(ctx context.Context) error {
 		postmaster, err := s.spawn(syscall.SIGQUIT, "postgres",
 			"-D", s.dir.data(), "-c", "unix_socket_directories="+s.dir.sockets(),
 			"-c", "restart_after_crash=off", // or Health would miss that a backend was killed
-			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", maxConnections))
+			"-c", fmt.Sprintf("port=%d", serverPort), "-c", fmt.Sprintf("max_connections=%d", store.ServerConnections))
 		if err != nil {
 			return false, err
 		}

@@ -22,9 +22,9 @@ min_wal_size = 32MB
 # Keep shared memory in the data directory, which is removed even if the server is killed.
 dynamic_shared_memory_type = mmap
 shared_buffers = 16MB
-# A server takes most of its start to lay out its memory. With 200 connections, this has room for 6,400 locks, like the
+# A server takes most of its start to lay out its memory. With 520 connections, this has room for 6,760 locks, like the
 # default settings.
-max_locks_per_transaction = 32
+max_locks_per_transaction = 13
 max_pred_locks_per_transaction = 10
 wal_buffers = 128kB
 autovacuum_max_workers = 1

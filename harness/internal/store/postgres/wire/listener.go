@@ -49,6 +49,8 @@ type Config struct {
 	Dial func(context.Context) (net.Conn, error)
 	// OnDatabaseName gets the database name that each client asks for, if Password is empty. It may be nil.
 	OnDatabaseName func(name string)
+	// OnFull is called before a client learns that the server has no connection left. It may be nil.
+	OnFull func()
 	// Gate records every round trip, and decides whether to forward it, hold it or inject a fault.
 	Gate *fault.Gate
 	// Events lists the database's named events, apart from the built-in `commit`. A statement can match several.

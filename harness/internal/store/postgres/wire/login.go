@@ -193,6 +193,9 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 		}
 		switch reply := reply.(type) {
 		case *pgproto3.ErrorResponse:
+			if onFull := c.listener.config.OnFull; onFull != nil && isFull(reply) {
+				onFull()
+			}
 			return errors.Join(pgconn.ErrorResponseToPgError(reply), socket.Close())
 		case *pgproto3.BackendKeyData:
 			c.backend.Store(reply.ProcessID)
@@ -210,6 +213,14 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 	}
 	_ = socket.Close()
 	return err
+}
+
+// isFull reports whether a login has failed because of max_connections. The CONNECTION LIMIT of a database or a role has
+// the same code, but is the user's own.
+func isFull(refusal *pgproto3.ErrorResponse) bool {
+	const tooManyConnections = "53300"
+	isOwnLimit := refusal.Routine == "CheckMyDatabase" || refusal.Routine == "InitializeSessionUserId"
+	return refusal.Code == tooManyConnections && !isOwnLimit
 }
 
 // cancel forwards a CancelRequest. The client's connection ends after the server has signalled the backend: some
