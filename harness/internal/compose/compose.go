@@ -5,6 +5,7 @@ package compose
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"io"
 	"maps"
 	"os"
@@ -60,7 +61,7 @@ func Find() string {
 
 // IsFile reports whether a YAML file is a Compose file, and not a scenario.
 func IsFile(file string) bool {
-	text, _ := input.ReadFile(file)
+	text, _ := input.ReadConfig(file)
 	var keys map[string]yaml.Node
 	if yaml.Unmarshal(text, &keys) != nil {
 		return strings.Contains(filepath.Base(file), "compose")
@@ -86,18 +87,14 @@ func WithOverride(file string) []string {
 func Load(files []string) (*Project, error) {
 	folder := filepath.Dir(files[0])
 	for _, file := range append([]string{filepath.Join(folder, ".env")}, files...) {
-		if err := input.Check(file); err != nil {
+		if err := input.CheckConfig(file); err != nil {
 			return nil, err
 		}
 	}
 	logrus.SetOutput(io.Discard) // the library's warnings would come at each reading
-	variables := &variables{unset: map[string][]string{}}
-	loaded, err := variables.load(files)
-	for err != nil && variables.requireCauses(err) {
-		loaded, err = variables.load(files)
-	}
+	loaded, variables, err := merge(files)
 	if err != nil {
-		return nil, variables.explain(err)
+		return nil, fmt.Errorf("%s: %w", fileWith(err, files), variables.explain(err))
 	}
 	p := &Project{Folder: loaded.WorkingDir, Profiles: strings.Split(loaded.Environment["COMPOSE_PROFILES"], ",")}
 	var add func(name string)
@@ -111,7 +108,10 @@ func Load(files []string) (*Project, error) {
 		}
 		env, err := environmentOf(loaded, config)
 		service := serviceOf(loaded, config)
-		service.Env, service.Err = env, cmp.Or(variables.missingIn(config, service.Mounts), err)
+		service.Env = env
+		if err := cmp.Or(variables.missingIn(config, service.Mounts), err); err != nil {
+			service.Err = fmt.Errorf("%w (in %s)", err, strings.Join(files, " and "))
+		}
 		// A placeholder value would mean nothing to the user.
 		service.Unsupported = slices.DeleteFunc(service.Unsupported, func(what string) bool {
 			return variables.missingIn(what) != nil
@@ -124,10 +124,29 @@ func Load(files []string) (*Project, error) {
 	return p, nil
 }
 
+func merge(files []string) (*types.Project, *variables, error) {
+	variables := &variables{unset: map[string][]string{}}
+	loaded, err := variables.load(files)
+	for err != nil && variables.requireCauses(err) {
+		loaded, err = variables.load(files)
+	}
+	return loaded, variables, err
+}
+
+// fileWith returns the first file after which merging gives an error. The library names the file only in some errors.
+func fileWith(err error, files []string) string {
+	for i, file := range files[:len(files)-1] {
+		if _, _, early := merge(files[:i+1]); early != nil && early.Error() == err.Error() {
+			return file
+		}
+	}
+	return files[len(files)-1]
+}
+
 // environmentOf returns the variables of a service, with those of its env_file.
 func environmentOf(project *types.Project, config types.ServiceConfig) (map[string]string, error) {
 	for _, each := range config.EnvFiles {
-		if err := input.Check(each.Path); err != nil {
+		if err := input.CheckConfig(each.Path); err != nil {
 			return nil, err
 		}
 	}
@@ -153,7 +172,7 @@ func (f irregularFiles) check(path string) error {
 	if !filepath.IsAbs(path) {
 		path = filepath.Join(string(f), path)
 	}
-	return input.Check(path)
+	return input.CheckConfig(path)
 }
 
 func (f irregularFiles) Accept(path string) bool { return f.check(path) != nil }
