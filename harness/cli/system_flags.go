@@ -142,8 +142,7 @@ func (c *systemFlags) resolveArguments(dir *project.Dir) (selected []string, _ e
 
 func isYAML(argument string) bool {
 	_, err := os.Stat(argument)
-	return slices.Contains([]string{".yaml", ".yml"}, filepath.Ext(argument)) &&
-		(err == nil || !strings.Contains(argument, " "))
+	return scenario.IsYAML(argument) && (err == nil || !strings.Contains(argument, " "))
 }
 
 // readCompose takes the Compose files out of the arguments, and prints how each service will be run. It returns nil if

@@ -13,6 +13,7 @@ import (
 
 	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/known"
+	"lostreply/harness/internal/plain"
 	"lostreply/harness/scenario/yaml"
 )
 
@@ -114,7 +115,7 @@ func (l *loader) loadFile(path string) {
 		return // the user named it twice, or also named its directory
 	}
 	l.loaded[absolute(path)] = true
-	source, err := input.ReadFile(path)
+	source, err := input.ReadConfig(path)
 	if err != nil {
 		l.problems.addf(yaml.StartOf(path), "can't be read: %v", err)
 		return
@@ -157,8 +158,9 @@ func (l *loader) loadText(path string, source []byte) {
 	if document == nil {
 		return
 	}
-	for _, matrixCase := range matrixCases(document, &l.problems) {
-		l.loadScenario(path, matrixCase, strings.Split(string(source), "\n"))
+	lines := strings.Split(string(source), "\n")
+	for _, matrixCase := range matrixCases(document, len(source), &l.problems) {
+		l.loadScenario(path, matrixCase, lines)
 	}
 }
 
@@ -191,6 +193,7 @@ func (l *loader) loadScenario(path string, one matrixCase, source []string) {
 	}
 	problems := yaml.Decode(document, scenario, l.steps...)
 	l.problems.add(problems)
+	scenario.Title = plain.Line(scenario.Title)
 	if scenario.System = system; system == nil {
 		return
 	}
@@ -267,7 +270,7 @@ func (l *loader) loadSystem(file string) *System {
 func (l *loader) decodeSystem(file string) *System {
 	source, err := l.draft, error(nil)
 	if source == nil {
-		source, err = input.ReadFile(file)
+		source, err = input.ReadConfig(file)
 	}
 	if err != nil {
 		l.problems.addf(yaml.StartOf(file), "can't be read: %v", err)
@@ -306,7 +309,7 @@ func FilesBelow(folder string) ([]string, error) {
 			}
 			return nil
 		}
-		if isYAML(name) && name != SystemFile && !isServiceFile(path) {
+		if IsYAML(name) && name != SystemFile && !isServiceFile(path) {
 			files = append(files, path)
 		}
 		return nil
@@ -325,8 +328,9 @@ func isIgnoredFolder(folder string) bool {
 	}
 }
 
-func isYAML(name string) bool {
-	extension := filepath.Ext(name)
+// IsYAML reports whether a file's extension is .yaml or .yml, in any case.
+func IsYAML(name string) bool {
+	extension := strings.ToLower(filepath.Ext(name))
 	return extension == ".yaml" || extension == ".yml"
 }
 
@@ -464,8 +468,12 @@ var shellOperators = []string{"&&", "||", "|", ">", ">>", "<"}
 func (s *System) Lint() yaml.Problems {
 	var warnings problemList
 	for _, entry := range s.Programs.Entries {
+		if len(entry.Value.Command) == 0 { // a service has its own
+			continue
+		}
 		command := entry.Value.Command[0]
 		switch needed := s.RequirementsOf(&entry.Value, "").Commands; {
+		case entry.Value.Composed != nil: // the command is in its image
 		case s.commandMayExist(&entry.Value) || slices.Contains(needed, command.Value):
 		case strings.Contains(command.Value, "/"):
 			warnings.addf(command.At, "program %s: no program %s, relative to its working folder %s",

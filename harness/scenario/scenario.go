@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/input"
 	"lostreply/harness/internal/known"
 	"lostreply/harness/scenario/yaml"
 )
@@ -247,7 +248,8 @@ const matrixPrefix = "matrix."
 const maxCases = 256
 
 // matrixCases returns a case for each combination of the matrix. Without a matrix, there is one case with no name.
-func matrixCases(document *yaml.Document, problems *problemList) []matrixCase {
+// size is that of the file, in bytes.
+func matrixCases(document *yaml.Document, size int, problems *problemList) []matrixCase {
 	matrix := child(document.Root(), "matrix")
 	if matrix == nil || matrix.Kind != yaml.MappingNode {
 		validateMatrixPlaceholders(document, document.Root(), nil, problems)
@@ -268,12 +270,17 @@ func matrixCases(document *yaml.Document, problems *problemList) []matrixCase {
 				name, labels[duplicate])
 			return nil
 		}
-		names = append(names, name)
-		combinations = product(combinations, name, values.Content)
-		if len(combinations) > maxCases {
-			problems.addf(at, "the matrix has more than %d combinations", maxCases)
+		count := len(combinations) * len(values.Content)
+		if count > maxCases {
+			problems.addf(at, "the matrix has more than %d combinations, which is lostreply's limit", maxCases)
 			return nil
 		}
+		if count*size > input.MaxConfigBytes { // each case is a copy of the file
+			problems.addf(at, "%d combinations of this file are %v", count, input.ErrTooLarge)
+			return nil
+		}
+		names = append(names, name)
+		combinations = product(combinations, name, values.Content)
 	}
 	result := make([]matrixCase, 0, len(combinations))
 	for _, combination := range combinations {

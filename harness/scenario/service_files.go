@@ -32,12 +32,12 @@ func ServiceFiles(folder string) (yaml.Map[Service], yaml.Problems) {
 		problems.addf(yaml.StartOf(folder), "can't be read: %v", err)
 	}
 	for _, file := range files {
-		if file.IsDir() || !isYAML(file.Name()) || strings.HasPrefix(file.Name(), ".") {
+		if file.IsDir() || !IsYAML(file.Name()) || strings.HasPrefix(file.Name(), ".") {
 			continue
 		}
 		path, name := filepath.Join(folder, file.Name()), strings.TrimSuffix(file.Name(), filepath.Ext(file.Name()))
 		entry := yaml.Entry[Service]{Name: name, At: yaml.StartOf(path), Value: Service{IsDescribed: true}}
-		switch source, err := input.ReadFile(path); {
+		switch source, err := input.ReadConfig(path); {
 		case err != nil:
 			problems.addf(entry.At, "can't be read: %v", err)
 		case !contentLine.Match(source):

@@ -63,7 +63,7 @@ func (s *System) mutationNames() []string {
 	}
 	var names []string
 	for _, entry := range entries {
-		if !entry.IsDir() && isYAML(entry.Name()) && entry.Name() != UnfailedFile {
+		if !entry.IsDir() && IsYAML(entry.Name()) && entry.Name() != UnfailedFile {
 			names = append(names, strings.TrimSuffix(entry.Name(), filepath.Ext(entry.Name())))
 		}
 	}
@@ -214,7 +214,7 @@ type Excuse struct {
 // error is yaml.Problems.
 func LoadUnfailed(system *System) ([]Excuse, error) {
 	file := filepath.Join(system.MutationsFolder(), UnfailedFile)
-	content, err := input.ReadFile(file)
+	content, err := input.ReadConfig(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}

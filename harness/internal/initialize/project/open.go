@@ -53,7 +53,7 @@ func Peek(dir *Dir) (jobs, composeFiles []string, _ error) {
 // read returns a system that the files describe. It is empty if there are none.
 func read(dir *Dir) (s *System, err error) {
 	s = &System{Dir: dir, usedStubs: map[string]bool{}, clients: map[string]bool{}, variables: scenario.NewVariables()}
-	if s.source, err = input.ReadFile(dir.file); err == nil {
+	if s.source, err = input.ReadConfig(dir.file); err == nil {
 		err = s.validateSource()
 	}
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {

@@ -91,8 +91,7 @@ func mutationFiles(folder string) ([]string, error) {
 	}
 	var files []string
 	for _, entry := range entries {
-		extension := filepath.Ext(entry.Name())
-		if !entry.IsDir() && entry.Name() != scenario.UnfailedFile && (extension == ".yaml" || extension == ".yml") {
+		if !entry.IsDir() && entry.Name() != scenario.UnfailedFile && scenario.IsYAML(entry.Name()) {
 			files = append(files, filepath.Join(folder, entry.Name()))
 		}
 	}
@@ -106,7 +105,7 @@ func mutationName(file string) string {
 // loadMutation reads a file. If the file has mistakes, but also a name, it returns both the mutation and the
 // problems, so that LoadMutations notices a second mutation with this name.
 func loadMutation(file string) (*scenario.Mutation, yaml.Problems) {
-	content, err := input.ReadFile(file)
+	content, err := input.ReadConfig(file)
 	if err != nil {
 		return nil, yaml.Problems{{At: yaml.StartOf(file), Message: err.Error()}}
 	}
