@@ -214,7 +214,7 @@ func unacceptable(r report.Result) (lines []string) {
 		}
 	}
 	if r.Search != nil && !r.HasSearched() && r.Known != nil && len(r.Known.Add) > 0 {
-		fmt.Printf("note %s has failed without a fault, so its faults have yet to run\n", r.Scenario)
+		printf("note %s has failed without a fault, so its faults have yet to run\n", r.Scenario)
 	}
 	return lines
 }
@@ -233,20 +233,20 @@ func writeKnown(files []*knownFile, left []string) error {
 		}
 		removed := known.Missing(f.renamed, f.after)
 		for _, e := range removed {
-			fmt.Printf("removed: %s was %s (%s)\n", e.Check, check.Shorten(e.Was), e.Fault)
+			printf("removed: %s was %s (%s)\n", e.Check, check.Shorten(e.Was), e.Fault)
 		}
 		if len(f.after) == 0 {
-			fmt.Printf("deleted %s, as no known failure is left\n", f.path)
+			printf("deleted %s, as no known failure is left\n", f.path)
 			continue
 		}
 		counts := fmt.Sprintf("%d added, %d removed", len(known.Missing(f.after, f.renamed)), len(removed))
 		if renamed := known.Missing(f.renamed, f.before); len(renamed) > 0 {
 			counts += fmt.Sprintf(", %d renamed", len(renamed))
 		}
-		fmt.Printf("wrote %s: %s, %d in all. Review and commit it\n", f.path, counts, len(f.after))
+		printf("wrote %s: %s, %d in all. Review and commit it\n", f.path, counts, len(f.after))
 	}
 	for _, line := range left {
-		fmt.Println("note " + line)
+		printLine("note " + line)
 	}
 	return nil
 }

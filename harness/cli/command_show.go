@@ -74,13 +74,13 @@ func (c *showCommand) Run(ctx context.Context) error {
 		if result.Verdict != check.Pass {
 			return fmt.Errorf("there is no run to show:\n%s", strings.Join(report.ShortReport(result), "\n"))
 		}
-		fmt.Printf("%s passes, so there is no failing run to show\n", result.Scenario)
+		printf("%s passes, so there is no failing run to show\n", result.Scenario)
 		return nil
 	}
 	if c.Out == "" {
-		fmt.Printf("CASE %s :: %s\n", result.Scenario, result.Title)
-		fmt.Printf("%s\n\n", strings.Join(trace.Lines(result.History), "\n"))
-		fmt.Println(strings.Join(report.ShortReport(result), "\n"))
+		printf("CASE %s :: %s\n", result.Scenario, result.Title)
+		printf("%s\n\n", strings.Join(trace.Lines(result.History), "\n"))
+		printLine(strings.Join(report.ShortReport(result), "\n"))
 		return nil
 	}
 	if err := os.WriteFile(c.Out, []byte(result.Picture().SVG()), 0o644); err != nil {

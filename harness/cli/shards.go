@@ -82,7 +82,7 @@ func (s *shardResults) save(dir string, end report.End) error {
 	s.Error, s.Took = end.Error, end.Took
 	data, err := json.Marshal(s)
 	if err == nil {
-		err = os.WriteFile(s.pathIn(dir), data, 0o644)
+		err = replaceFile(s.pathIn(dir), data)
 	}
 	if err != nil {
 		return fmt.Errorf("save the shard's results: %w", err)
