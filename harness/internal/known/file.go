@@ -84,7 +84,7 @@ var conflictMarker = regexp.MustCompile(`^(<{7}|={7}|>{7}|\|{7})( |\r?$)`)
 // Read returns the entries of a file, in its order. A file that does not exist has none. One that is unreadable or
 // damaged, or has a merge conflict, yields no entries, and problems with their lines.
 func Read(file string) ([]Entry, yaml.Problems) {
-	text, err := input.ReadFile(file)
+	text, err := input.ReadConfig(file)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	} else if err != nil {
