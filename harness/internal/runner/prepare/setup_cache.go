@@ -159,7 +159,7 @@ func (shared *Shared) readSetup(s *scenario.Scenario, entry *savedSetup) (isVali
 	}
 	var changed string
 	text, err := os.ReadFile(filepath.Join(entry.folder, "setup.json"))
-	if isValid = err == nil && json.Unmarshal(text, entry) == nil; !isValid {
+	if isValid = err == nil && cache.IsIntact(entry.folder) && json.Unmarshal(text, entry) == nil; !isValid {
 		changed = shared.changedInput(shared.setupOwner(s), entry.inputs)
 	} else if os.Getenv(setupKeyVariable) == "" {
 		changed = shared.changedFile(s.System, entry.files)
@@ -219,7 +219,7 @@ func (shared *Shared) saveSetup(ctx context.Context, s *scenario.Scenario, entry
 		err = errors.Join(os.WriteFile(filepath.Join(partial, "setup.json"), text, 0o600), os.RemoveAll(entry.folder))
 	}
 	if err == nil {
-		err = os.Rename(partial, entry.folder)
+		err = cache.Publish(partial, entry.folder)
 	}
 	if err = errors.Join(err, os.RemoveAll(partial)); err != nil && ctx.Err() == nil {
 		shared.options.Log(fmt.Sprintf("the setup's result is not kept for the next time: %v", err))

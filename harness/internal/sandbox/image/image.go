@@ -54,7 +54,7 @@ func Get(ctx context.Context, cacheDir string, wanted Wanted, progress func(line
 		return nil, err
 	}
 	entry := filepath.Join(cacheDir, cache.Images, runtime.GOARCH+"-"+found.digest)
-	if !cache.Touch(entry) {
+	if !cache.IsIntact(entry) {
 		defer progress("")
 		err := fill(ctx, entry, found, func(text string) { progress(wanted.Names[0] + ": " + text) })
 		if err != nil {
@@ -113,13 +113,10 @@ func fill(ctx context.Context, entry string, found source, progress func(string)
 		os.WriteFile(filepath.Join(partial, "image.json"), text, 0o600),
 		cache.RecordSize(partial),
 	)
-	if err == nil {
-		err = os.Rename(partial, entry)
+	if err != nil {
+		return err
 	}
-	if errors.Is(err, fs.ErrExist) { // another lostreply was faster
-		return nil
-	}
-	return err
+	return cache.Publish(partial, entry)
 }
 
 // mayHaveAuthorities reports whether a path may be a CA bundle. It excludes the individual certificates from which a
