@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 
 	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/input"
@@ -45,7 +44,7 @@ func reportError(err error) int {
 	switch {
 	case errors.As(err, new(yaml.Problems)), errors.As(err, new(usageError)), errors.As(err, new(project.NeedsInput)),
 		errors.Is(err, scenario.ErrNothingSelected), errors.Is(err, input.ErrIrregular),
-		errors.As(err, new(image.Unavailable)):
+		errors.Is(err, input.ErrTooLarge), errors.As(err, new(image.Unavailable)):
 		return exitUsage
 	case errors.Is(err, context.Canceled):
 		return exitInterrupted
@@ -55,8 +54,8 @@ func reportError(err error) int {
 }
 
 func printError(err error) {
-	fmt.Fprintln(os.Stderr, err)
+	logToStderr(err.Error())
 	if errors.As(err, new(store.NoServer)) && !errors.Is(err, context.Canceled) {
-		fmt.Fprintln(os.Stderr, seeDoctor())
+		logToStderr(seeDoctor())
 	}
 }

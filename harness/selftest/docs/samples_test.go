@@ -1,81 +1,152 @@
-//go:build long
-
 package docs
 
 import (
 	"fmt"
-	"os"
-	"os/exec"
+	"maps"
 	"path/filepath"
 	"strings"
 	"testing"
 
-	"lostreply/harness/internal/testinput"
+	"github.com/rogpeppe/go-internal/txtar"
+	"go.yaml.in/yaml/v3"
+
+	"lostreply/harness/internal/runner/step"
+	"lostreply/harness/scenario"
+	problems "lostreply/harness/scenario/yaml"
 )
 
-// TestReadmeScenario runs the README's search, and compares the output.
-func TestReadmeScenario(t *testing.T) {
-	track(t, "examples/recipes/charge")
-	const file = "examples/recipes/charge/charged-once.yaml"
-	section := readmeSection(t, "State what must hold")
-	shown := blocksOf(t, "README.md", section, "yaml "+file)[0].text
-	if strings.TrimSpace(shown) != strings.TrimSpace(read(t, file)) {
-		t.Errorf("README.md: the scenario differs from %s", file)
-	}
-	section = readmeSection(t, "Read the failure")
-	out, status := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
-	if strings.Contains(out, "needs a virtual clock") {
-		testinput.Skip(t, out)
-	}
-	for line := range strings.Lines(blocksOf(t, "README.md", section, "")[0].text) {
-		if !strings.Contains(sameEachTime(out), sameEachTime(line)) || status != 1 {
-			t.Errorf("README.md shows %q, but the search exits with status %d, and prints\n%s", line, status, out)
+// Every YAML sample must pass lint. One that is only an excerpt is merged into the project in testdata/samples.txtar.
+func TestYAMLSamplesPassLint(t *testing.T) {
+	for _, page := range pages(t) {
+		files := map[string]string{} // a page's samples may build on its earlier, complete ones
+		for _, file := range txtar.Parse([]byte(read(t, "harness/selftest/docs/testdata/samples.txtar"))).Files {
+			files[file.Name] = string(file.Data)
+		}
+		for _, each := range blocks(read(t, page)) {
+			language, role, _ := strings.Cut(each.info, " ")
+			if language != "yaml" || role == "workflow" || role == "gitlab" || role == "kubernetes" {
+				continue
+			}
+			t.Run(fmt.Sprintf("%s:%d", page, each.line), func(t *testing.T) {
+				if strings.HasSuffix(role, ".yaml") { // a copy of a file, whose other files are in its directory
+					track(t, filepath.Dir(role))
+					if !strings.Contains(read(t, role), each.text) {
+						t.Errorf("it differs from %s", role)
+					}
+					lint(t, filepath.Join(moduleRoot(t), filepath.Dir(role)))
+					return
+				}
+				for _, text := range alternativesIn(each.text) {
+					lintSample(t, files, text)
+				}
+			})
 		}
 	}
 }
 
-func TestReadmeFix(t *testing.T) {
-	track(t, "examples/recipes/charge")
-	section := readmeSection(t, "Fix it, or accept it")
-	out, _ := shell(t, moduleRoot(t), blocksOf(t, "README.md", section, "sh")[0].text)
-	if strings.Contains(out, "needs a virtual clock") {
-		testinput.Skip(t, out)
+// alternativesIn splits a sample in which each line shows another value of one key.
+func alternativesIn(text string) []string {
+	key, _, _ := strings.Cut(text, " ")
+	if lines := strings.Split(strings.TrimSpace(text), "\n"); strings.Count("\n"+text, "\n"+key+" ") == len(lines) {
+		return lines
 	}
-	expectSample(t, section, out)
+	return []string{text}
 }
 
-// TestPicture redraws the picture of SCENARIOS.md with the documented command.
-func TestPicture(t *testing.T) {
-	track(t, "examples/recipes/charge")
-	drawn := filepath.Join(t.TempDir(), "drawn.svg")
-	run := exec.Command(command(t), "show", "examples/recipes/charge/charged-twice.yaml", "--out", drawn)
-	run.Dir = moduleRoot(t)
-	if out, err := run.CombinedOutput(); err != nil {
-		t.Fatalf("draw the picture: %v\n%s", err, out)
+// placeOf returns the file that a sample belongs in, and the keys below which it stands.
+func placeOf(sample map[string]any) (file string, keys []string) {
+	has := func(key string) bool { return sample[key] != nil }
+	switch {
+	case has("steps"):
+		return "a.yaml", nil
+	case has("objects"), has("decline"):
+		return "services/acme.yaml", nil
+	case has("buy"):
+		return "services/acme.yaml", []string{"calls"}
+	case has("sign"):
+		return "services/acme.yaml", []string{"webhooks"}
+	case has("calls"):
+		return "services/adyen.yaml", nil
 	}
-	picture, err := os.ReadFile(drawn)
+	return scenario.SystemFile, nil
+}
+
+func lintSample(t *testing.T, files map[string]string, text string) {
+	var parsed any
+	if err := yaml.Unmarshal([]byte(text), &parsed); err != nil {
+		t.Fatal(err)
+	}
+	sample, isMapping := parsed.(map[string]any)
+	if !isMapping { // a comment, or the steps of a workflow
+		return
+	}
+	file, keys := placeOf(sample)
+	folder := filepath.Join(t.TempDir(), "tests")
+	if file == scenario.SystemFile && sample["system"] != nil && sample["facts"] != nil {
+		files[file] = text
+	}
+	for name, content := range files {
+		write(t, filepath.Join(folder, name), content)
+	}
+	for _, key := range keys {
+		sample = map[string]any{key: sample}
+	}
+	merged := mergeInto(t, files[file], sample)
+	write(t, filepath.Join(folder, file), merged)
+	if file == "a.yaml" { // it may be for a system of any name
+		write(t, filepath.Join(folder, scenario.SystemFile),
+			mergeInto(t, files[scenario.SystemFile], map[string]any{"system": valueOf(t, merged)["system"]}))
+		lint(t, folder)
+		return
+	}
+	system, err := scenario.LoadSystem(folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if sameEachTime(read(t, "docs/charged-twice.svg")) != sameEachTime(string(picture)) {
-		t.Error("docs/charged-twice.svg is out of date: " +
-			"./run.sh show examples/recipes/charge/charged-twice.yaml --out docs/charged-twice.svg")
+	expectNoMistake(t, system.Lint())
+}
+
+func valueOf(t *testing.T, text string) map[string]any {
+	value := map[string]any{}
+	if err := yaml.Unmarshal([]byte(text), &value); err != nil {
+		t.Fatal(err)
+	}
+	return value
+}
+
+// mergeInto adds a sample's keys to a file. Of a mapping such as programs, the file keeps the entries that the sample lacks.
+func mergeInto(t *testing.T, file string, sample map[string]any) string {
+	merged := valueOf(t, file)
+	for key, value := range sample {
+		entries, hasEntries := value.(map[string]any)
+		if old, isMapping := merged[key].(map[string]any); isMapping && hasEntries {
+			maps.Copy(old, entries)
+		} else {
+			merged[key] = value
+		}
+	}
+	text, err := yaml.Marshal(merged)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
+
+func lint(t *testing.T, folder string) {
+	suite, err := scenario.Load(step.All(), folder)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, each := range suite.Scenarios {
+		expectNoMistake(t, append(scenario.Lint(each), each.System.Lint()...))
 	}
 }
 
-// TestGuide runs the guide's scenarios with a fake npm.
-func TestGuide(t *testing.T) {
-	track(t, "harness/selftest/docs/testdata/npm", "evidence")
-	const page = "docs/guides/SCENARIOS.md"
-	guide, project := read(t, page), t.TempDir()
-	folder := filepath.Join(project, "scenarios")
-	write(t, filepath.Join(folder, "system.yaml"), blocksOf(t, page, guide, "yaml system")[0].text)
-	for i, each := range blocksOf(t, page, guide, "yaml scenario") {
-		write(t, filepath.Join(folder, fmt.Sprintf("example-%d.yaml", i)), each.text)
-	}
-	standIn(t, "npm", "harness/selftest/docs/testdata/npm")
-	out, status := shell(t, project, "./run.sh lint --strict scenarios && ./run.sh scenarios -v")
-	if status != 0 || !strings.Contains(out, "bank.charge") {
-		t.Errorf("%s: the scenarios exit with status %d, or make no call\n%s", page, status, out)
+// expectNoMistake fails at any warning, except that a sample's program is not installed here.
+func expectNoMistake(t *testing.T, warnings problems.Problems) {
+	for _, each := range warnings {
+		if !strings.Contains(each.Message, ": no command ") {
+			t.Error(each)
+		}
 	}
 }
