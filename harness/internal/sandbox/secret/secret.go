@@ -217,10 +217,13 @@ func formsOf(variable Variable, shown string) (forms []form) {
 // formsOfAll returns the forms of the variables, and then those of their parts. Paths have none.
 func formsOfAll(variables []Variable, folders []string) []form {
 	var whole, parts []form
+	isSeen := map[[2]string]bool{} // a variable of .env comes twice, as env.NAME and as dotenv.NAME
 	for _, variable := range variables {
-		if isPath(variable.Value, folders) {
+		key := [2]string{variable.Name, variable.Value}
+		if isSeen[key] || isPath(variable.Value, folders) {
 			continue
 		}
+		isSeen[key] = true
 		whole = append(whole, formsOf(variable, "$"+variable.Name)...)
 		for _, part := range variable.parts()[1:] {
 			if !isPath(part.Value, folders) {
