@@ -1,5 +1,5 @@
 # Every change runs the parts of .ci/run, in parallel. Each night, and for tags and manual runs, those of .ci/long run
-# beside them. The recipes for several machines run only when they change: see recipes.yml.
+# beside them. Each night also explores for an hour, which no other job depends on.
 # A tag also builds the release. It is kept with the run, and not published.
 name: ci
 on:
@@ -20,14 +20,15 @@ jobs:
       - id: list
         env: {LONG: "${{ github.ref_type == 'tag' || github.event_name == 'schedule' || github.event_name == 'workflow_dispatch' }}"}
         run: |
-          parts=$(.ci/run --list | sed 's/^/run-/' && if $LONG; then .ci/long --list | sed '/^recipes$/d'; fi)
+          parts=$(.ci/run --list | sed 's/^/run /' && if $LONG; then .ci/long --list | sed 's/^/long /'; fi)
+          if [ "$GITHUB_EVENT_NAME" = schedule ]; then parts+=$'\nexplore --time 60m'; fi
           echo "parts=$(jq -cRn '[inputs]' <<<"$parts")" >>"$GITHUB_OUTPUT"
   check:
     needs: parts
     strategy: {fail-fast: false, matrix: {part: "${{ fromJSON(needs.parts.outputs.parts) }}"}}
     runs-on: ubuntu-latest
-    # The longest parts have a limit of 4 hours of their own. GitHub allows 6.
-    timeout-minutes: ${{ startsWith(matrix.part, 'run-') && 30 || 330 }}
+    timeout-minutes: ${{ startsWith(matrix.part, 'run ') && 30 || 90 }}
+    continue-on-error: ${{ startsWith(matrix.part, 'explore ') }}
     steps:
       - uses: actions/checkout@v4
       - uses: actions/setup-go@v5
@@ -45,12 +46,12 @@ jobs:
           key: lostreply-${{ runner.os }}-${{ matrix.part }}-${{ hashFiles('go.sum') }}
           restore-keys: lostreply-${{ runner.os }}-${{ matrix.part }}-
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
-      - if: startsWith(matrix.part, 'run-')
+      - if: startsWith(matrix.part, 'run ')
         env: {PART: "${{ matrix.part }}"}
-        run: .ci/run "${PART#run-}"
-      - if: ${{ !startsWith(matrix.part, 'run-') }}
+        run: .ci/run "${PART#run }"
+      - if: ${{ !startsWith(matrix.part, 'run ') }}
         uses: ./.github/actions/long
-        with: {part: "${{ matrix.part }}"}
+        with: {command: "${{ matrix.part }}"}
       - uses: actions/upload-artifact@v4
         if: always()
         with: {name: "results-${{ matrix.part }}", path: out, if-no-files-found: ignore}

@@ -17,4 +17,4 @@ jobs:
         with: {node-version: 26}
       - run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0 # allows sandboxes
       - uses: ./.github/actions/long
-        with: {part: recipes}
+        with: {command: explore --time 80m recipes}

@@ -4,12 +4,15 @@
 package selftest
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
+	"slices"
 	"strconv"
 	"testing"
 
@@ -54,6 +57,12 @@ func TestMain(m *testing.M) {
 	os.Exit(status)
 }
 
+// hasRaceDetector reports whether this is `go test -race`, which does not reach the programs that a test builds.
+func hasRaceDetector() bool {
+	info, _ := debug.ReadBuildInfo()
+	return slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+}
+
 func buildAndRun(m *testing.M) (status int, err error) {
 	folder, err := os.MkdirTemp("", "lostreply-selftest-")
 	if err != nil {
@@ -63,6 +72,10 @@ func buildAndRun(m *testing.M) (status int, err error) {
 	binary = filepath.Join(folder, "lostreply")
 	build := exec.Command("go", append([]string{"build", "-ldflags=-w", "-o", folder + "/"}, programs...)...)
 	output, err := build.CombinedOutput()
+	if err == nil && hasRaceDetector() { // the workers don't need it
+		output, err = exec.Command("go", "build", "-race", "-o", binary, programs[0]).CombinedOutput()
+		err = errors.Join(err, os.Setenv("GORACE", "halt_on_error=1")) // or a script that expects status 1 would still get it
+	}
 	if err != nil {
 		return 0, fmt.Errorf("build the command: %w\n%s", err, output)
 	}

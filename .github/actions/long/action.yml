@@ -1,24 +1,14 @@
 name: long
-description: Runs one part of .ci/long, with what that says it needs.
+description: Runs .ci/long or .ci/explore with what their parts may need, which is root and micromamba.
 inputs:
-  part: {description: The name of the part., required: true}
+  command: {description: "The script and its arguments, such as long pinned.", required: true}
 runs:
   using: composite
   steps:
-    - id: part
-      shell: bash
-      run: echo "needs=$(.ci/long --needs ${{ inputs.part }})" >>"$GITHUB_OUTPUT"
-    - if: contains(steps.part.outputs.needs, 'micromamba')
-      uses: mamba-org/setup-micromamba@v2
+    - uses: mamba-org/setup-micromamba@v2
     - shell: bash
-      env: {PART: "${{ inputs.part }}", NEEDS: "${{ steps.part.outputs.needs }}"}
+      env: {COMMAND: "${{ inputs.command }}"}
       run: |
-        case $NEEDS in
-        *debian-12*)
-          docker run --privileged --env GOTOOLCHAIN=auto --env GOFLAGS=-buildvcs=false --volume "$PWD:/src" --workdir /src \
-            --volume "$(command -v micromamba):/usr/local/bin/micromamba" --volume "$JAVA_HOME:/opt/java" \
-            --env JAVA_HOME=/opt/java golang:bookworm sh -c 'PATH=$JAVA_HOME/bin:$PATH .ci/long "$0"' "$PART"
-          ;;
-        *root*) sudo git config --global safe.directory "$PWD" && sudo env "PATH=$PATH" .ci/long "$PART" ;;
-        *) .ci/long "$PART" ;;
-        esac
+        read -ra words <<<"$COMMAND"
+        sudo git config --global safe.directory "$PWD"
+        sudo env "PATH=$PATH" ".ci/${words[0]}" "${words[@]:1}"

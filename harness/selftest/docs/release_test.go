@@ -2,7 +2,7 @@
 
 package docs
 
-// `.ci/long release recipes` installs what these tests need.
+// `.ci/long packages` and `.ci/explore recipes` install what these tests need.
 
 import (
 	"os"
