@@ -43,10 +43,10 @@ type Hooks struct {
 }
 
 // NewResult returns the result of a scenario that has not run yet.
-func NewResult(shared *prepare.Shared, s *scenario.Scenario) report.Result {
+func NewResult(s *scenario.Scenario, variant string) report.Result {
 	return report.Result{
 		Scenario: s.Name(), Title: s.Title, System: s.System.Name.Value, Version: s.Version,
-		Variant: shared.VariantOf(s), File: s.File, Limits: s.Limits, Attempts: 1, Day: known.DayOf(s.DayOfRuns()),
+		Variant: variant, File: s.File, Limits: s.Limits, Attempts: 1, Day: known.DayOf(s.DayOfRuns()),
 	}
 }
 
@@ -55,7 +55,7 @@ func NewResult(shared *prepare.Shared, s *scenario.Scenario) report.Result {
 // needs.
 func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenario, hooks Hooks) report.Result {
 	started := realtime.Now()
-	r := NewResult(shared, s)
+	r := NewResult(s, shared.VariantOf(s))
 	secrets := secret.Of(nil)
 	if !hooks.KeepSecrets {
 		secrets = s.Secrets()

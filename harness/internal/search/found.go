@@ -6,7 +6,6 @@ import (
 
 	"lostreply/harness/check"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner"
 	"lostreply/harness/scenario"
 )
 
@@ -78,7 +77,7 @@ func (r *Runner) untilStopped(ctx context.Context) (_ context.Context, release f
 
 // stoppedResult has no entries, because those of a canceled run say nothing about the programs.
 func (r *Runner) stoppedResult(s *scenario.Scenario) report.Result {
-	result := runner.NewResult(r.shared, s)
+	result := r.newResult(s)
 	result.Verdict, result.IsStopped = check.Inconclusive, true
 	return result
 }

@@ -1,7 +1,7 @@
 // Package search runs scenarios, and among them those with the key `faults`. Such a scenario runs once without a fault,
 // and then once for each fault that package plan finds in that run. Only the scenario's own checks judge the runs.
 //
-//   - runner.go runs any scenario, and search.go executes the runs of one search.
+//   - runner.go runs any scenario, and search.go executes the runs of one search. executor.go starts each run.
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - timers.go decides which failing runs get exact timers, and repeat.go makes the runs that `accept` needs.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
@@ -71,9 +71,9 @@ type Progress struct {
 
 // Runner runs scenarios. It is safe for concurrent use.
 type Runner struct {
-	shared  *prepare.Shared
-	options Options
-	limiter *runner.Limiter
+	executor executor
+	options  Options
+	limiter  *runner.Limiter
 	// stopped ends when Options.FailFast calls stop.
 	stopped context.Context
 	stop    context.CancelFunc
@@ -81,11 +81,15 @@ type Runner struct {
 
 // NewRunner returns a runner whose runs use the given servers and builds.
 func NewRunner(shared *prepare.Shared, limiter *runner.Limiter, options Options) *Runner {
+	return newRunner(machine{shared}, limiter, options)
+}
+
+func newRunner(e executor, limiter *runner.Limiter, options Options) *Runner {
 	if options.Fault != "" {
 		options.Only = []string{options.Fault}
 	}
 	stopped, stop := context.WithCancel(context.Background())
-	return &Runner{shared: shared, limiter: limiter, options: options, stopped: stopped, stop: stop}
+	return &Runner{executor: e, limiter: limiter, options: options, stopped: stopped, stop: stop}
 }
 
 // Resume reports whether an earlier search of a scenario has left a checkpoint, and gives the scenario the day of that search.
@@ -117,5 +121,9 @@ func (r *Runner) Run(ctx context.Context, s *scenario.Scenario) (result report.R
 func (r *Runner) runOnce(ctx context.Context, s *scenario.Scenario, hooks runner.Hooks) report.Result {
 	defer r.limiter.Acquire()()
 	hooks.Needed = r.limiter.Note
-	return runner.RunScenario(ctx, r.shared, s, hooks)
+	return r.executor.run(ctx, s, hooks)
+}
+
+func (r *Runner) newResult(s *scenario.Scenario) report.Result {
+	return runner.NewResult(s, r.executor.VariantOf(s))
 }

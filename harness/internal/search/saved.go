@@ -41,11 +41,11 @@ const checkpointInterval = 5 * time.Second
 // fileFor returns the path of a file in the cache for this scenario and some further keys.
 func (x *search) fileFor(keys ...any) string {
 	file, _ := filepath.Abs(x.scenario.File)
-	return cache.FileFor(x.shared.CacheDir(), "searches", file, x.scenario.Name(), keys)
+	return cache.FileFor(x.executor.CacheDir(), "searches", file, x.scenario.Name(), keys)
 }
 
 func (x *search) checkpointFile() string {
-	return x.fileFor(x.shared.VariantOf(x.scenario), x.options.Only, x.options.Skip, x.options.Shard)
+	return x.fileFor(x.executor.VariantOf(x.scenario), x.options.Only, x.options.Skip, x.options.Shard)
 }
 
 // newCheckpoint returns an empty checkpoint for the files as they are now, without a stamp.
@@ -67,7 +67,7 @@ func (x *search) readCheckpoint(ctx context.Context) (checkpoint, error) {
 	if !cache.ReadJSON(x.checkpointFile(), &saved) {
 		return checkpoint{}, nil
 	}
-	now, changed := x.newCheckpoint(), x.shared.WhatChanged(ctx, saved.Stamp, x.scenario.System)
+	now, changed := x.newCheckpoint(), x.executor.WhatChanged(ctx, saved.Stamp, x.scenario.System)
 	if saved.System != now.System {
 		changed = "the file " + x.scenario.System.File
 	} else if saved.Version != now.Version {

@@ -101,9 +101,9 @@ func (r *Runner) newSearch(s *scenario.Scenario) *search {
 
 // newState returns the state of a scenario that has not run, whose checks are among the given steps.
 func (r *Runner) newState(s *scenario.Scenario, steps []scenario.Step) *State {
-	isVariant := len(s.MustFail) > 0 || r.shared.VariantOf(s) != s.Variant.Value
+	isVariant := len(s.MustFail) > 0 || r.executor.VariantOf(s) != s.Variant.Value
 	return &State{
-		Header: runner.NewResult(r.shared, s), MustFail: runner.ExpectedFailuresOf(s),
+		Header: r.newResult(s), MustFail: runner.ExpectedFailuresOf(s),
 		Checks: append(positionsOfChecks(steps), positionsOfPrograms(s)...),
 		Known:  s.Known, KnownFile: known.FileOf(s.File), Case: s.MatrixCase(),
 		IsVariant: isVariant, CanAccept: r.options.CanAccept && !isVariant,
@@ -144,7 +144,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 		ctx, cancel = context.WithDeadlineCause(ctx, r.options.Deadline, errTimeIsOver)
 		defer cancel()
 	}
-	if x.state.Header.Skipped, _ = r.shared.WhySkipped(ctx, s); x.state.Header.Skipped == "" { // a run reports an error
+	if x.state.Header.Skipped, _ = r.executor.WhySkipped(ctx, s); x.state.Header.Skipped == "" { // a run reports an error
 		x.execute(ctx)
 	}
 	if x.lacksPlan && !r.hasStopped() && errors.Is(context.Cause(ctx), errTimeIsOver) {
@@ -188,7 +188,7 @@ var errTimeIsOver = errors.New("--time is over")
 
 // resultWithoutTime returns the result of a search that Options.Deadline has ended during its run without a fault.
 func (x *search) resultWithoutTime() report.Result {
-	result := runner.NewResult(x.shared, x.scenario)
+	result := x.newResult(x.scenario)
 	result.Entries = []report.Entry{{
 		Kind: report.Inconclusive, At: x.state.At, Text: "--time was over before the run without a fault had ended",
 		Context: []string{"raise --time, or select fewer searches"},
@@ -205,7 +205,7 @@ func (x *search) execute(ctx context.Context) {
 	}
 	if x.checkpoint.Trials == nil && x.options.SavesCheckpoints && !x.options.DryRun {
 		x.checkpoint = x.newCheckpoint()
-		x.checkpoint.Stamp = x.shared.StampOf(ctx, x.scenario.System)
+		x.checkpoint.Stamp = x.executor.StampOf(ctx, x.scenario.System)
 	}
 	x.runWithoutFault(ctx)
 	if x.lacksPlan || !x.state.passesWithoutFault() {

@@ -103,7 +103,7 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun,
 	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
 	s := x.scenarioOf(fault.Steps())
 	settleOf(s).NeedOf = func(line check.Line) step.Need { return x.needOf(fault, line) }
-	run := faultRun{fault, runner.RunScenario(ctx, x.shared, s, hooks)}
+	run := faultRun{fault, x.executor.run(ctx, s, hooks)}
 	if ctx.Err() != nil {
 		return run, Run{Outcome: report.FaultNotRun}
 	}

@@ -12,7 +12,6 @@ import (
 	"lostreply/harness/internal/property"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
-	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
@@ -43,20 +42,13 @@ func (x *search) probe(ctx context.Context) {
 	if len(work) == 0 {
 		return
 	}
-	var probe *step.Probe
-	var edits callEdits
-	result := x.runOnce(ctx, x.scenarioOf(x.workload.Baseline()), runner.Hooks{
-		KeepSecrets: true,
-		Begin: func(fx *fixture.Fixture) {
-			probe = step.NewProbe(ctx, fx, baseline.WorkBegins(), work[len(work)-1].Reply.Time+time.Minute)
-		},
-		End: func(ctx context.Context, fx *fixture.Fixture) error {
-			edits = editCalls(ctx, probe, fx.History(), fx.System())
-			return nil
-		},
-	})
-	if edits.isComplete && ctx.Err() == nil {
-		x.reportProbe(probe, edits, plan.New(x.workload, result.History))
+	release := x.limiter.Acquire()
+	hooks := runner.Hooks{KeepSecrets: true, Needed: x.limiter.Note}
+	from, to := baseline.WorkBegins(), work[len(work)-1].Reply.Time+time.Minute
+	result, found := x.executor.probe(ctx, x.scenarioOf(x.workload.Baseline()), hooks, from, to)
+	release()
+	if found.edits.isComplete && ctx.Err() == nil {
+		x.reportProbe(found, plan.New(x.workload, result.History))
 		return
 	}
 	problem := report.Entry{Kind: report.Inconclusive, At: x.state.At, Text: "the run that tests the checks did not complete"}
@@ -64,6 +56,13 @@ func (x *search) probe(ctx context.Context) {
 		problem.Context = []string{x.secrets.Redact(why)}
 	}
 	x.state.Problems = append(x.state.Problems, problem)
+}
+
+// findings is what a step.Probe has found out in its run.
+type findings struct {
+	before            map[int]step.Moment
+	comparesResponses bool
+	edits             callEdits
 }
 
 // callEdits has the IDs of the calls that no check misses if they are dropped, or notices if they are repeated.
@@ -124,14 +123,14 @@ func withRepeatOf(h history.History, call *history.Operation) history.History {
 }
 
 // reportProbe adds the results of a probe to the state, given the plan for the history of its run.
-func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) {
+func (x *search) reportProbe(found findings, pl *plan.Plan) {
 	work := pl.Work()
 	// No moment precedes a write to SQLite, of which only the commit is seen in time, or a read that was already blocking.
 	probed := items.Filter(work, func(w plan.Work) bool {
-		_, isKnown := probe.Before[w.Operation.ID]
+		_, isKnown := found.before[w.Operation.ID]
 		return isKnown
 	})
-	if len(probed) > 0 && probe.Before[probed[0].Operation.ID].AllApply && !x.scenario.SafetyOnly {
+	if len(probed) > 0 && found.before[probed[0].Operation.ID].AllApply && !x.scenario.SafetyOnly {
 		x.state.Problems = append(x.state.Problems, report.Entry{
 			Kind: report.Inconclusive, At: x.state.At, Text: report.ChecksHoldAtOnce,
 			Context: []string{
@@ -144,9 +143,9 @@ func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) 
 	}
 	excluded := filter{skip: patternsOf(x.scenario.Faults.NotAt.Values())}
 	isWanted := func(w plan.Work) bool { return !excluded.skips(w.Planned) }
-	lines := uncheckedCalls(items.Filter(work, isWanted), edits, pl.History, x.scenario.SafetyOnly)
+	lines := uncheckedCalls(items.Filter(work, isWanted), found.edits, pl.History, x.scenario.SafetyOnly)
 	if !x.scenario.SafetyOnly {
-		late := items.Filter(afterChecksHold(probed, probe, pl.History), isWanted)
+		late := items.Filter(afterChecksHold(probed, found, pl.History), isWanted)
 		late = items.Without(late, func(w plan.Work) bool { return w.Recurs })
 		lines = append(lines, uncheckedWrites(late, excluded, pl)...)
 	}
@@ -158,15 +157,15 @@ func (x *search) reportProbe(probe *step.Probe, edits callEdits, pl *plan.Plan) 
 }
 
 // afterChecksHold returns the work from which on the checks always hold.
-func afterChecksHold(work []plan.Work, probe *step.Probe, h history.History) []plan.Work {
+func afterChecksHold(work []plan.Work, found findings, h history.History) []plan.Work {
 	lastResponse := 0
-	if probe.ComparesResponses() {
+	if found.comparesResponses {
 		for _, op := range h.Where((*history.Operation).IsInput).Operations {
 			lastResponse = max(lastResponse, op.Reply.Sequence)
 		}
 	}
 	for i, w := range slices.Backward(work) {
-		if !probe.Before[w.Operation.ID].Holds || w.Request.Sequence < lastResponse {
+		if !found.before[w.Operation.ID].Holds || w.Request.Sequence < lastResponse {
 			return work[i+1:]
 		}
 	}
