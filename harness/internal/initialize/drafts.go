@@ -18,7 +18,6 @@ import (
 	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/step"
-	"lostreply/harness/internal/search"
 	"lostreply/harness/realtime"
 	"lostreply/harness/scenario"
 )
@@ -171,7 +170,7 @@ func (d *drafting) problemWithoutFault(ctx context.Context, file, text string) s
 		return "it is invalid: " + err.Error()
 	}
 	s.Deadline = stepDeadline
-	result := search.NewRunner(d.shared, d.limiter, search.Options{}).RunWithoutFault(ctx, s)
+	result := d.executor.runWithoutFault(ctx, s)
 	if result.Verdict == check.Pass {
 		return ""
 	}

@@ -1,7 +1,7 @@
 // Package initialize implements `lostreply init`. It runs an application without faults, finds out which stores and
 // services it uses, and writes system.yaml and the first searching scenarios. Start reading at [Run].
 //
-//   - run.go executes one scenario, and repeats it until the system lacks nothing that it uses
+//   - run.go executes one scenario, and repeats it until the system lacks nothing that it uses. executor.go starts each run
 //   - idle.go observes the programs without a job, and guess.go infers a job from what they poll
 //   - job.go finds out how to submit each job, and work.go tells its work from background activity
 //   - drafts.go makes the further runs that the drafts need, and writes each one when it is ready
@@ -49,9 +49,9 @@ type Result struct {
 // session is the state of one call of [Run].
 type session struct {
 	Options
-	system  *project.System
-	shared  *prepare.Shared
-	limiter *runner.Limiter
+	system   *project.System
+	executor executor
+	limiter  *runner.Limiter
 
 	ports portsByProgram // on which the programs listen after their start
 	// idle is set before isIdleKnown is closed.
@@ -67,6 +67,11 @@ type session struct {
 // Run writes system.yaml as soon as the jobs work, and each draft when it is ready. It keeps every file that exists. It
 // returns a project.NeedsInput error if a job fails, or if an existing system.yaml lacks what the drafts need.
 func Run(ctx context.Context, shared *prepare.Shared, options Options) (Result, error) {
+	limiter := runner.NewLimiter(0, runtime.GOMAXPROCS(0))
+	return runWith(ctx, machine{shared, limiter}, limiter, options)
+}
+
+func runWith(ctx context.Context, e executor, limiter *runner.Limiter, options Options) (Result, error) {
 	if files := options.Flags.OpenAPI; len(files) > 0 {
 		options.Stage("reading " + strings.Join(files, " and "))
 	}
@@ -74,7 +79,7 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (Result, 
 	if err != nil {
 		return Result{}, project.NeedsInput{Reason: err}
 	}
-	if err := shared.GetImages(ctx, system.Loaded()); err != nil {
+	if err := e.GetImages(ctx, system.Loaded()); err != nil {
 		return Result{}, err
 	}
 	removeIfEmpty, err := options.Dir.Create() // the programs' paths are relative to it
@@ -83,10 +88,7 @@ func Run(ctx context.Context, shared *prepare.Shared, options Options) (Result, 
 	}
 	defer removeIfEmpty()
 	defer system.WriteServiceStubs(options.Log) // a job may have failed for lack of a real response
-	s := &session{
-		Options: options, system: system, shared: shared, limiter: runner.NewLimiter(0, runtime.GOMAXPROCS(0)),
-		isIdleKnown: make(chan struct{}),
-	}
+	s := &session{Options: options, system: system, executor: e, limiter: limiter, isIdleKnown: make(chan struct{})}
 	jobs, err := s.observe(ctx)
 	if err == nil {
 		err = s.writeDrafts(ctx, jobs)

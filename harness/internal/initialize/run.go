@@ -15,7 +15,6 @@ import (
 	"lostreply/harness/internal/initialize/project"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
-	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/route"
@@ -52,6 +51,10 @@ type run struct {
 	latePorts      map[string]uint16   // see fixture.Fixture.LatePorts
 	storeFailure   error
 	droppedBySetup []string // see prepare.Shared.DroppedBySetup
+
+	// isInspected is true if the run has got far enough to have the results of these methods of fixture.Fixture.
+	isInspected              bool
+	secondHosts, neverCalled []string
 }
 
 const (
@@ -140,14 +143,11 @@ func (s *session) scenarioOf(
 		ID: text("init"), Title: "a run without a fault", System: &system, File: system.File,
 		Deadline: stepDeadline, MaxWait: draft.SlowJobTime, NotesPolls: spec.notesPolls,
 	}
-	if s.shared.WhyRealClock(ctx) == "" { // with the date of the searches, they can use the cached setup
+	if s.executor.WhyRealClock(ctx) == "" { // with the date of the searches, they can use the cached setup
 		result.Clock.Start = cmp.Or(system.Clock.Start, scenario.StartOfSearches)
 	}
 	return result
 }
-
-// errUnknownCall ends a run in which a worker has made a call that has no fake.
-var errUnknownCall = errors.New("a worker made a call for which there is no fake")
 
 // errSeenEnough is returned by a probe to end a run early. The run counts as complete.
 var errSeenEnough = errors.New("the run has shown enough")
@@ -157,44 +157,13 @@ func (s *session) runOnce(ctx context.Context, stage string, base *scenario.Scen
 	if stage != "" {
 		s.Stage(stage)
 	}
-	ctx, stop := context.WithCancelCause(ctx)
-	defer stop(nil)
-	r := &run{}
-	var running *fixture.Fixture
-	finish := func(_ context.Context, fx *fixture.Fixture) (err error) {
-		s.note(fx.SecondHosts()...)
+	r := s.executor.observe(ctx, base, steps)
+	s.note(r.secondHosts...)
+	if r.isInspected {
 		s.mutex.Lock()
-		s.neverCalled = fx.NeverCalled()
-		s.mutex.Unlock()
-		r.files, err = fx.Files.UnknownStores()
-		r.isComplete = err == nil
-		return err
+		defer s.mutex.Unlock()
+		s.neverCalled = r.neverCalled
 	}
-	all := []scenario.Step{probeStep(func(during context.Context, fx *fixture.Fixture) error {
-		running, r.hasTables = fx, hasTables(during, fx)
-		unknown, release := fx.UntilUnknownCall(ctx)
-		context.AfterFunc(unknown, func() { stop(errUnknownCall); release() })
-		return nil
-	})}
-	for _, each := range steps {
-		if inspect, isProbe := each.Action.(*probe); isProbe {
-			each = probeStep(inspect.before(finish))
-		}
-		all = append(all, each)
-	}
-	result := runner.RunScenario(ctx, s.shared, base.WithSteps(all, nil), runner.Hooks{
-		KeepSecrets: true, KeepOutput: true, Needed: s.limiter.Note, End: finish,
-		StoreFailed: func(err error) { r.storeFailure = err },
-	})
-	if running != nil {
-		r.refused, r.latePorts = running.RefusedConnections(), running.LatePorts()
-	} else if call, found := s.shared.WantedBySetup(base.System); found {
-		r.refused = append(r.refused, call)
-	}
-	r.droppedBySetup = s.shared.DroppedBySetup(base)
-	r.History = result.History.WithKnownReads()
-	r.Steps = slices.DeleteFunc(r.Steps, func(each history.Step) bool { return each.Kind == probeKind })
-	r.problem = r.problemOf(result)
 	return r
 }
 

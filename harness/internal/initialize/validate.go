@@ -309,7 +309,7 @@ func (s *session) outputExcerpt(h history.History, wanted func(history.Worker) b
 
 // keepOutput writes a text to the cache, and returns the path of its file, or why there is none.
 func (s *session) keepOutput(output string) string {
-	file := filepath.Join(s.shared.CacheDir(), "outputs", project.Checksum(output)+".txt")
+	file := filepath.Join(s.executor.CacheDir(), "outputs", project.Checksum(output)+".txt")
 	if err := cmp.Or(os.MkdirAll(filepath.Dir(file), 0o700), os.WriteFile(file, []byte(output), 0o600)); err != nil {
 		return err.Error()
 	}
