@@ -14,21 +14,26 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// planOf returns the plan for a search whose worker does its work a delay after the last step. program has further keys
-// of its definition, and steps has the scenario's.
-func planOf(t *testing.T, program, steps string, delay time.Duration, work func(*worker)) *Plan {
+// loadWorkload returns that of a search. keys has the programs and the services of its system.
+func loadWorkload(t *testing.T, keys, faults, steps string) *Workload {
 	t.Helper()
-	system, err := scenario.LoadDraft(t.TempDir(),
-		[]byte("system: s\ndatabases: {main: {}}\nfacts: {jobs: {sql: select 1}}\nprograms: {w: {command: [w]"+program+"}}"))
+	system, err := scenario.LoadDraft(t.TempDir(), []byte("system: s\ndatabases: {main: {}}\nfacts: {jobs: {sql: select 1}}\n"+keys))
 	if err != nil {
 		t.Fatal(err)
 	}
-	text := "scenario: s\ntitle: t\nsystem: s\nfaults: transient\nsteps: [" + steps + "]\nexpect: [check: {fact: jobs, count: 1}]"
+	text := "scenario: s\ntitle: t\nsystem: s\nfaults: " + faults + "\nsteps: [" + steps + "]\nexpect: [check: {fact: jobs, count: 1}]"
 	s, err := scenario.LoadText(step.All(), filepath.Join(t.TempDir(), "s.yaml"), []byte(text), system)
 	if err != nil {
 		t.Fatal(err)
 	}
-	workload, b := WorkloadOf(s), historytest.New()
+	return WorkloadOf(s)
+}
+
+// planOf returns the plan for a search whose worker does its work a delay after the last step. program has further keys
+// of its definition, and steps has the scenario's.
+func planOf(t *testing.T, program, steps string, delay time.Duration, work func(*worker)) *Plan {
+	t.Helper()
+	workload, b := loadWorkload(t, "programs: {w: {command: [w]"+program+"}}", "transient", steps), historytest.New()
 	b.Seed("jobs", 1, historytest.Fields{"state": "new"})
 	var first *worker
 	for _, each := range workload.Baseline() {
