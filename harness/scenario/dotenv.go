@@ -31,11 +31,13 @@ func (v *Variables) AddFolder(folder string) error {
 	folder = absolute(folder)
 	for _, path := range envfile.Around(folder) {
 		file, err := v.readDotenv(folder, path)
-		if errors.Is(err, input.ErrIrregular) || errors.Is(err, input.ErrTooLarge) { // its secrets would not be masked
-			return err
+		// A sandbox does not connect a FIFO, such as a password manager's .env.local, and an archive has no readable values.
+		isMain := path == filepath.Join(folder, envfile.Name)
+		if isMain && errors.Is(err, input.ErrIrregular) || errors.Is(err, input.ErrTooLarge) && !envfile.IsBinary(path) {
+			return err // its secrets would not be masked
 		}
 		file.isNear = true
-		if path == filepath.Join(folder, envfile.Name) {
+		if isMain {
 			v.addMainDotenv(file.Entries)
 		}
 	}

@@ -204,7 +204,11 @@ func (s *System) Texts() (texts []string) {
 // Secrets returns the values that must be redacted from the scenario's output. Strings that occur in the scenario file
 // or in system.yaml are exempt.
 func (s *Scenario) Secrets() *secret.Set {
-	return s.System.secrets.Except(strings.Join(s.Source, "\n"))
+	public := slices.Clone(s.Source)
+	for _, e := range s.Known { // otherwise a value in one developer's .env.local would turn a known failure into a new one
+		public = append(public, e.Was)
+	}
+	return s.System.secrets.Except(strings.Join(public, "\n"))
 }
 
 // placeholder matches ${NAME}. In ${PORT:-${port.web}}, it matches the inner one.

@@ -2,6 +2,7 @@
 package envfile
 
 import (
+	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
@@ -20,6 +21,17 @@ var templateName = regexp.MustCompile(`(?i)[._-](example|sample|template|dist)\b
 
 // IsTemplate reports whether a file is meant to be copied and filled in, such as .env.example.
 func IsTemplate(path string) bool { return templateName.MatchString(filepath.Base(path)) }
+
+// IsBinary reports whether a regular file begins like an archive or an encrypted file.
+func IsBinary(path string) bool {
+	file, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer file.Close()
+	start, _ := io.ReadAll(io.LimitReader(file, 8<<10))
+	return slices.Contains(start, 0)
+}
 
 // Repository returns the root of the Git repository that has an absolute directory, or else the directory itself.
 func Repository(folder string) string {
@@ -51,7 +63,7 @@ func below(folder string, depth int) []string {
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
 		switch {
-		case !entry.IsDir() && strings.HasPrefix(entry.Name(), Name):
+		case !entry.IsDir() && (strings.HasPrefix(entry.Name(), Name) || strings.Contains(path, "/.envs/")): // as in Cookiecutter Django
 			files = append(files, path)
 		case entry.IsDir() && depth > 0 && !hasOthersFiles(entry):
 			deeper = append(deeper, below(path, depth-1)...)

@@ -48,6 +48,9 @@ func Parse(data []byte) (content Content) {
 		expanded, _ := dotenv.UnmarshalWithLookup(statement, asEmpty) // ${NAME:?} fails, and has no other reading
 		isUnderstood := strings.HasPrefix(strings.TrimSpace(statement), "#")
 		for name, value := range defined {
+			if earlier, isRepeated := values[name]; isRepeated { // some parsers keep the first
+				content.Readings = append(content.Readings, Entry{name, earlier})
+			}
 			values[name] = strings.ReplaceAll(value, dollar, "$")
 			if other := expanded[name]; other != values[name] {
 				content.Readings = append(content.Readings, Entry{name, other})

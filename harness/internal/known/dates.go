@@ -2,8 +2,11 @@ package known
 
 import (
 	"cmp"
+	"fmt"
 	"slices"
+	"strconv"
 	"strings"
+	"sync"
 	"time"
 )
 
@@ -77,27 +80,56 @@ func (m move) explains(was, is string) bool {
 	})
 }
 
-// otherLayouts are the forms in which a date near the start is part of a key or a text, as in digest:20280614 or
-// INV-2028-0001. A longer one precedes those that it contains.
-var otherLayouts = []string{
-	"20060102", "2006/01/02", "01/02/2006", "02/01/2006", "1/2/2006", "02.01.2006", "2.1.2006",
-	"January 2, 2006", "Jan 2, 2006", "Jan 02 2006", "02 Jan 2006", "2 Jan 2006", "2 January 2006",
-	"January 2006", "2006-01", "2006/01", "200601", "2006",
+// dayLayouts are the forms in which a date is part of a key or a text, as in digest:20280614, and periodLayouts those of
+// its month or year, as in INV-2028-0001. A longer one precedes those that it contains.
+var (
+	dayLayouts = []string{
+		"20060102", "2006_01_02", "2006/01/02", "2006.01.02", "01/02/2006", "02/01/2006", "1/2/2006", "02.01.2006", "2.1.2006",
+		"January 2, 2006", "Jan 2, 2006", "Jan 02 2006", "02 Jan 2006", "2 Jan 2006", "2 January 2006",
+	}
+	periodLayouts = []string{"January 2006", "2006-01", "2006_01", "2006/01", "200601", "2006"}
+)
+
+// respelledDays is how many days from the start on are recognised in dayLayouts. That covers a term of 30 days.
+const respelledDays = 35
+
+// spellings returns the ways to write the days of a run that begins on a day, the nearest first.
+func spellings(day time.Time) (all []string) {
+	for _, layout := range dayLayouts {
+		for days := range respelledDays {
+			all = append(all, day.AddDate(0, 0, days).Format(layout))
+		}
+		all = append(all, day.AddDate(0, 0, -1).Format(layout))
+	}
+	for days := range int64(3) { // as in time // 86400
+		all = append(all, strconv.FormatInt(day.Unix()/(24*60*60)+days, 10))
+	}
+	year, week := day.ISOWeek()
+	all = append(all, fmt.Sprintf("%d-W%02d", year, week))
+	for _, layout := range periodLayouts {
+		all = append(all, day.Format(layout))
+	}
+	return all
 }
 
-// respell moves the dates in otherLayouts, from the day before the start to the second after it. It leaves the matches of
-// timePattern alone.
+// replacers has a *strings.Replacer for each move, since a failing run evaluates its checks hundreds of times.
+var replacers sync.Map
+
+// respell moves the dates among the spellings. It leaves the matches of timePattern alone.
 func (m move) respell(text string) string {
-	var pairs []string
-	for _, layout := range otherLayouts {
-		for _, days := range []int{0, 1, 2, -1} {
-			pairs = append(pairs, m.from.AddDate(0, 0, days).Format(layout), m.to.AddDate(0, 0, days).Format(layout))
+	replacer, exists := replacers.Load(m)
+	if !exists {
+		var pairs []string
+		to := spellings(m.to)
+		for i, from := range spellings(m.from) {
+			pairs = append(pairs, from, to[i])
 		}
+		replacer, _ = replacers.LoadOrStore(m, strings.NewReplacer(pairs...))
 	}
-	replacer, times := strings.NewReplacer(pairs...), append(anyTime.FindAllString(text, -1), "")
+	times := append(anyTime.FindAllString(text, -1), "")
 	var moved strings.Builder
 	for i, between := range anyTime.Split(text, -1) {
-		moved.WriteString(replacer.Replace(between) + times[i])
+		moved.WriteString(replacer.(*strings.Replacer).Replace(between) + times[i])
 	}
 	return moved.String()
 }
@@ -116,7 +148,16 @@ func (m move) apply(text string) string {
 	})
 }
 
-// hasDate reports whether the text of a run that has begun on a day would be another in a later year.
-func hasDate(text string, day time.Time) bool {
-	return move{day, day.AddDate(1, 0, 0)}.apply(text) != text
+// Of returns the day if a text of a run that has begun on it would be another in a later year. Otherwise it returns none.
+func (d Day) Of(text string) Day {
+	if d == "" || (move{d.Time(), d.Time().AddDate(1, 0, 0)}).apply(text) == text {
+		return ""
+	}
+	return d
+}
+
+// FaultOn returns the name that the entry's fault has in a run of another day. A point may have a date in its name, as in
+// "insert events_2028_06".
+func (e Entry) FaultOn(day Day) string {
+	return Value{Text: e.Fault, Day: cmp.Or(e.Day, firstDay)}.textOn(day)
 }

@@ -28,6 +28,8 @@ func TestDatesCountFromTheStart(t *testing.T) {
 		{"local midnight", Entry{Was: "2027-01-14T00:00+01:00"}, "2028-06-06", "2028-06-08T00:00:00+02:00", "2028-06-09T00:00:00+02:00"},
 		{"in a key", Entry{Was: "[digest-2027-01-13, mail:20270112]"}, "2028-06-06", "[digest-2028-06-07, mail:20280606]", "[digest-2028-06-07, mail:20280607]"},
 		{"a period", Entry{Was: "[2027-01, INV-2027-0002]"}, "2028-06-06", "[2028-06, INV-2028-0002]", "[2028-07, INV-2028-0002]"},
+		{"a week and a day", Entry{Was: "[2027-W02, day-20830]"}, "2027-01-19", "[2027-W03, day-20837]", "[2027-W03, day-20838]"},
+		{"a term", Entry{Was: "due 02/11/2027"}, "2027-01-19", "due 02/18/2027", "due 02/19/2027"},
 		{"an amount", Entry{Was: "2027"}, "2028-06-06", "2027", "4054"},
 	} {
 		if !valueOn(row.day, row.same).Matches(row.entry) || valueOn(row.day, row.separate).Matches(row.entry) {

@@ -40,7 +40,7 @@ type Entry struct {
 	Check string `json:"check"`
 	// Was is the check's value, in the form that [Masked] returns.
 	Was string `json:"was"`
-	// Day is that of the Value.
+	// Day is that of the Value. It is also set if Fault has a date.
 	Day Day `json:"day,omitempty"`
 	// Fault is WithoutFault, or the name of a [Fault].
 	Fault  string `json:"fault"`

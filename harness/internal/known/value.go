@@ -60,9 +60,7 @@ func ValueOf(text string, isUnordered bool, start time.Time, day Day) Value {
 		return number
 	})
 	v := Value{longWord.ReplaceAllString(seconds.ReplaceAllString(text, "$1"), "$1"), isUnordered, ""}
-	if day != "" && hasDate(v.Text, day.Time()) {
-		v.Day = day
-	}
+	v.Day = day.Of(v.Text)
 	rows := v.rows()
 	if v.Text = v.join(rows); len(rows) > maxRows || len(v.Text) > maxLength {
 		// The checksum has spaces, so that no part of it looks like an ID.

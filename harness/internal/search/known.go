@@ -70,12 +70,13 @@ func (s *State) changes() *known.Changes {
 		return nil
 	}
 	changes := &known.Changes{Rename: s.renames()}
-	changes.Remove = changes.Renamed(s.staleEntries(), s.Case)
+	changes.Remove = changes.Renamed(known.Changes{Rename: s.Redated}.Renamed(s.staleEntries(), s.Case), s.Case)
 	for _, failure := range s.failures() {
 		for _, g := range failure.groups {
 			for _, each := range g.members {
 				entry := known.Entry{
-					Case: s.Case, Check: each.Check, Was: each.Value.Text, Day: each.Value.Day, Fault: each.trial.fault(),
+					Case: s.Case, Check: each.Check, Was: each.Value.Text, Fault: each.trial.fault(),
+					Day: cmp.Or(each.Value.Day, s.Header.Day.Of(each.trial.fault())),
 				}
 				alike := s.entriesLike(each.Failure)
 				ofKind := items.Filter(alike, func(e known.Entry) bool { return kindOf(e) == each.trial.Kind })

@@ -53,6 +53,7 @@ func isGone(old known.Fault, all []*Trial) bool {
 // followKnown compares the known entries with a whole plan. It gives them the names of their trials, and sets the Predecessors
 // of the trials. Until matchMoves, each predecessor excuses a failure, so that --fail-fast does not stop at it.
 func (s *State) followKnown(all []*Trial) {
+	s.followDates(all)
 	s.Respelled = map[string]string{}
 	for _, old := range s.knownFaults() {
 		isPlanned := slices.ContainsFunc(all, func(t *Trial) bool { return t.Name == old })
@@ -69,6 +70,19 @@ func (s *State) followKnown(all []*Trial) {
 				t.Predecessors = append(t.Predecessors, old.String())
 				t.MovedFrom = t.Predecessors
 			}
+		}
+	}
+}
+
+// followDates gives a known fault with a date in its name the name that it has on the day of this search.
+func (s *State) followDates(all []*Trial) {
+	s.Known, s.Redated = slices.Clone(s.Known), map[string]string{}
+	isPlanned := func(fault string) bool {
+		return slices.ContainsFunc(all, func(t *Trial) bool { return t.fault() == fault })
+	}
+	for i, e := range s.Known {
+		if now := e.FaultOn(s.Header.Day); s.Header.Day != "" && !isPlanned(e.Fault) && isPlanned(now) {
+			s.Known[i].Fault, s.Redated[now] = now, e.Fault
 		}
 	}
 }

@@ -204,3 +204,14 @@ func TestAKnownFaultThatIsLeftOutIsNotFixed(t *testing.T) {
 		}
 	}
 }
+
+func TestAKnownFaultAtThisMonthsPartitionFollowsTheMonth(t *testing.T) {
+	const written, planned = "crash-after-commit: w, at insert events_2027_01", "crash-after-commit: w, at insert events_2028_06"
+	trial := &Trial{Kind: "crash", Name: known.ParseFault(planned), Run: Run{Outcome: report.FaultPassed}}
+	s := &State{Known: []known.Entry{{Check: "events", Was: "2", Fault: written}}, Trials: []*Trial{trial}, CanAccept: true}
+	s.Header.Day = "2028-06-06"
+	s.followKnown(s.Trials)
+	if changes := s.changes(); !trial.owns(s.Known[0]) || len(changes.Rename) > 0 || changes.Remove[0].Fault != written {
+		t.Errorf("the entries are %v, and accept would change %v", s.Known, changes)
+	}
+}

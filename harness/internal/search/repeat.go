@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -125,7 +126,7 @@ func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result 
 			continue
 		}
 		for _, e := range entries {
-			each.Was, each.Day, each.IsFlaky = e.Was, e.Day, e.IsFlaky
+			each.Was, each.Day, each.IsFlaky = e.Was, cmp.Or(e.Day, each.Day), e.IsFlaky
 			result.Add = append(result.Add, each)
 		}
 	}

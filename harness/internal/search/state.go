@@ -37,6 +37,8 @@ type State struct {
 	KnownFile, Case string
 	// Respelled has the Trial.Name for each fault that the file has under one of its OtherNames. Known has only the former.
 	Respelled map[string]string
+	// Redated has the name in the file for each fault of Known whose date has moved. The file keeps that name, and its day.
+	Redated map[string]string
 	// IsVariant is true if the programs are not those that the scenario is about. CanAccept is true if they are, and the
 	// result is saved for `accept`.
 	IsVariant, CanAccept bool

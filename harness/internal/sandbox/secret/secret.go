@@ -104,6 +104,8 @@ func (v Variable) encodings() []Variable {
 		{v.Source, v.Name + ".with_plus", strings.ReplaceAll(v.Value, " ", "+")}, // a form's value, once it is unescaped
 		{v.Source, v.Name + ".joined", lineBreak.ReplaceAllString(v.Value, "")},
 		{v.Source, v.Name + hexSuffix, hex.EncodeToString([]byte(v.Value))},
+		{v.Source, v.Name + ".upper" + hexSuffix, fmt.Sprintf("%X", v.Value)},
+		{v.Source, v.Name + ".in_python", asciiPython(v.Value)},
 	}
 }
 
@@ -123,6 +125,9 @@ func asciiJSON(text string) string {
 	}
 	return escaped.String()
 }
+
+// asciiPython writes Latin-1 letters as Python's ascii() does. A view would take its \xe4 for a byte.
+func asciiPython(text string) string { return strings.ReplaceAll(asciiJSON(text), `\u00`, `\x`) }
 
 // slicePattern matches the placeholder of a piece, such as env.KEY[4:20].
 var slicePattern = regexp.MustCompile(`^(.+)\[(\d{1,9}):(\d{1,9})\]$`)
@@ -181,7 +186,7 @@ func (v Variable) forms() (forms []form) {
 	placeholder := func(each Variable) string { return each.Source + "." + each.Name }
 	for _, each := range v.encodings() {
 		readable := each.Value
-		if each.Name == v.Name+hexSuffix {
+		if strings.HasSuffix(each.Name[len(v.Name):], hexSuffix) {
 			readable = v.Value
 		}
 		forms = append(forms, form{

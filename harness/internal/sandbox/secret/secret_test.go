@@ -115,3 +115,14 @@ func TestPlaceholdersGiveTheTextBack(t *testing.T) {
 		}
 	}
 }
+
+func TestFurtherEncodings(t *testing.T) {
+	set := secret.Of([]secret.Variable{{Source: secret.Env, Name: "DB_PASS", Value: "pässwörd-größe"}})
+	for _, text := range []string{
+		`p\xe4ssw\xf6rd-gr\xf6\xdfe`, "p=C3=A4ssw=C3=B6r=\r\nd-gr=C3=B6=C3=9Fe", "70C3A4737377C3B672642D6772C3B6C39F65",
+	} {
+		if got := set.Redact(text); got != "$DB_PASS" {
+			t.Errorf("%s is shown as %s", text, got)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package secret
 
 import (
+	"encoding/hex"
 	"html"
 	"iter"
 	"net/url"
@@ -44,6 +45,10 @@ var (
 		decoded, _ := url.PathUnescape(escape) // the pattern matches only valid ones
 		return decoded
 	}}
+	quotedPrintable = escapes{'=', regexp.MustCompile(`^=([0-9A-F]{2}|\r?\n)`), func(escape string) string {
+		decoded, _ := hex.DecodeString(escape[1:]) // a soft line break has no bytes
+		return string(decoded)
+	}}
 	backslashEscapes = escapes{
 		'\\', regexp.MustCompile(`^((\\u[dD][89abAB][[:xdigit:]]{2})?\\u[[:xdigit:]]{4}|\\x[[:xdigit:]]{2}|\\[nrt[:punct:] ])`), withoutBackslash,
 	}
@@ -73,6 +78,10 @@ func views(text string) iter.Seq[view] {
 	return func(yield func(view) bool) {
 		current := view{text: text}
 		if !yield(current) {
+			return
+		}
+		// Decoding that damages other text, such as key=AB12, so no further step builds on it.
+		if mail, differs := current.without(quotedPrintable); differs && !yield(mail) {
 			return
 		}
 		for range maxNesting {

@@ -5,7 +5,7 @@
 //   - A process of its own, the tracer, handles these stops with ptrace(2) (tracer.go). It notes the deadline of a
 //     wait, and lets the kernel wait without one (waits.go). It keeps the programs' timers too (timers.go).
 //   - The tracer finds out when all threads are blocked, and wakes them at their deadlines (idle.go).
-//   - It gives the time to the files that workers modify (modified.go, writes.go).
+//   - It gives the time to the files that workers modify (modified.go, writes.go, watchers.go).
 //   - It corrects the timestamps of the files through which a server watches its children (heartbeats.go).
 //   - On request, it also stops threads at SQLite commits (commits.go).
 //

@@ -95,7 +95,7 @@ func installFilter(role Role) error {
 		for _, call := range slices.Sorted(maps.Keys(entryCalls)) {
 			rule(call, []op{trace})
 		}
-		for _, call := range []uint64{sysCreat, unix.SYS_OPENAT2, unix.SYS_TRUNCATE, unix.SYS_UTIMENSAT} {
+		for _, call := range []uint64{sysCreat, unix.SYS_OPENAT2, unix.SYS_TRUNCATE, unix.SYS_UTIMENSAT, unix.SYS_INOTIFY_ADD_WATCH} {
 			rule(call, []op{trace})
 		}
 		modifies := op{Code: unix.BPF_JMP | unix.BPF_JSET, K: openToModify, Jf: 1}

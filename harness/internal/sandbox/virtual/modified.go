@@ -48,7 +48,7 @@ var entryCalls = map[uint64]pathCall{
 // openToModify has the flags of open(2) with which a file can change.
 const openToModify = unix.O_WRONLY | unix.O_RDWR | unix.O_CREAT | unix.O_TRUNC
 
-// enterFileCall is enter, for the calls that modify files. It returns false for any other call.
+// enterFileCall is enter, for the calls that modify or watch files. It returns false for any other call.
 func (t *thread) enterFileCall(r *registers) bool {
 	number := r.number()
 	switch {
@@ -64,6 +64,10 @@ func (t *thread) enterFileCall(r *registers) bool {
 	case number == unix.SYS_TRUNCATE:
 		path := t.pathIn(r, 0, false)
 		t.afterSuccess(func(int64) { t.stampPath(path, 0) })
+	case number == unix.SYS_INOTIFY_ADD_WATCH:
+		t.enterWatch(r)
+	case statCalls[number] != 0:
+		t.enterStat(r)
 	case entryCalls[number].paths != nil:
 		t.enterEntryCall(r, entryCalls[number])
 	default:
@@ -78,7 +82,7 @@ func (t *thread) enterOpen(r *registers, path string, flags uint64) {
 		return
 	}
 	if !t.trapsWrites {
-		t.trapWrites(r)
+		t.trap(r, writeFilter, &t.trapsWrites)
 		return
 	}
 	isUnnamed := flags&unix.O_TMPFILE == unix.O_TMPFILE
@@ -136,15 +140,23 @@ func (t *thread) enterSetTimes(r *registers) {
 	if times := *r.argument(2); times != 0 && t.word(times+modifiedNanos) != unix.UTIME_NOW {
 		return
 	}
+	touch := func(folder int, path string) { // without atime, inotify(7) reports it as IN_MODIFY
+		now := unix.NsecToTimespec(t.page.read(unix.CLOCK_REALTIME))
+		_ = unix.UtimesNanoAt(folder, path, []unix.Timespec{{Nsec: unix.UTIME_OMIT}, now}, unix.AT_EMPTY_PATH)
+	}
 	if fd := int64(int32(*r.argument(0))); *r.argument(1) == 0 {
-		t.afterSuccess(func(int64) { t.stamp(unix.AT_FDCWD, t.descriptor(fd)) })
+		t.afterSuccess(func(int64) { touch(unix.AT_FDCWD, t.descriptor(fd)) })
 		return
 	}
 	path, flags := t.pathIn(r, 1, true), uint64(0)
 	if *r.argument(3)&unix.AT_SYMLINK_NOFOLLOW != 0 {
 		flags = unix.O_NOFOLLOW
 	}
-	t.afterSuccess(func(int64) { t.stampPath(path, flags) })
+	t.afterSuccess(func(int64) {
+		fd := t.openPath(path, flags)
+		defer unix.Close(fd)
+		touch(fd, "")
+	})
 }
 
 // afterSuccess calls action with the result of the thread's current system call, unless that fails.
@@ -220,7 +232,8 @@ func (t *thread) stampRegularFile(fd int64) {
 	}
 }
 
-// stamp takes the arguments of utimensat(2). Reading the clock advances it, so a later write has a later time.
+// stamp takes the arguments of utimensat(2). Reading the clock advances it, so a later write has a later time. With both
+// times, inotify(7) reports only IN_ATTRIB: see watchers.go.
 func (t *thread) stamp(folder int, path string) {
 	now := unix.NsecToTimespec(t.page.read(unix.CLOCK_REALTIME))
 	_ = unix.UtimesNanoAt(folder, path, []unix.Timespec{now, now}, unix.AT_EMPTY_PATH)

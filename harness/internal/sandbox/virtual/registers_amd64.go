@@ -19,6 +19,8 @@ const (
 	sysTime      = unix.SYS_TIME
 	sysCreat     = unix.SYS_CREAT
 	sysLink      = unix.SYS_LINK
+	sysLstat     = unix.SYS_LSTAT
+	sysStat      = unix.SYS_STAT
 	sysMkdir     = unix.SYS_MKDIR
 	sysMknod     = unix.SYS_MKNOD
 	sysOpen      = unix.SYS_OPEN

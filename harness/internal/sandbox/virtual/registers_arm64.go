@@ -19,6 +19,8 @@ const (
 	sysTime
 	sysCreat
 	sysLink
+	sysLstat
+	sysStat
 	sysMkdir
 	sysMknod
 	sysOpen

@@ -32,6 +32,7 @@ type tracer struct {
 	workEvents int          // see realtime.Work.Events
 	timersSet  uint64       // see timer.order
 	jumped     int64        // the total length of all clock jumps (Move.Pause), in nanoseconds
+	resetAt    int64        // the real time at which the run began, in nanoseconds since 1970
 	lost       map[string]bool
 	creators   map[*thread]string // the path that each of these threads is about to create: see expectCreation
 
@@ -55,7 +56,8 @@ type process struct {
 	cpu, idleCPU int64
 	user, group  ids // see PretendRoot
 
-	trapsWrites   bool                // see trapWrites
+	trapsWrites   bool                // see writeFilter
+	trapsStats    bool                // see statFilter
 	trapsCommits  bool                // see TrapCommits
 	journalResets map[string]int32    // by the path of the database: see CommitStop
 	heartbeats    map[int32]heartbeat // of its children, by descriptor
@@ -72,7 +74,7 @@ type thread struct {
 	atExit        func(*registers) // what to do when its system call returns
 	atInterrupt   func(*registers) // what to do when PTRACE_INTERRUPT has stopped it
 
-	gainsNoPrivileges bool // see trapWrites
+	gainsNoPrivileges bool // see trap
 }
 
 // received is a command, with the descriptor that came with it.
@@ -226,6 +228,7 @@ func (tr *tracer) execute(c received) {
 	case reset:
 		_ = unix.Close(tr.workEvents)
 		tr.pendingCheck, tr.socketTimeouts, tr.workEvents = nil, map[Role]bool{}, c.fd
+		tr.resetAt = time.Now().UnixNano()
 		clear(tr.lost)
 		tr.send(answer{ID: c.ID}, "")
 	}

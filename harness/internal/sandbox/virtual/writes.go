@@ -17,18 +17,20 @@ var writeCalls = map[uint64]int{
 	unix.SYS_FTRUNCATE: 0, unix.SYS_FALLOCATE: 0, unix.SYS_SENDFILE: 0, unix.SYS_SPLICE: 2, unix.SYS_COPY_FILE_RANGE: 2,
 }
 
-// writeFilter is the seccomp filter that traps writeCalls.
-var writeFilter = func() []op {
+var writeFilter = filterOf(writeCalls)
+
+// filterOf returns a seccomp filter that traps some calls.
+func filterOf(calls map[uint64]int) []op {
 	filter := filterStart()
-	for i, call := range slices.Sorted(maps.Keys(writeCalls)) {
-		filter = append(filter, equal(uint32(call), uint8(len(writeCalls)-i), 0))
+	for i, call := range slices.Sorted(maps.Keys(calls)) {
+		filter = append(filter, equal(uint32(call), uint8(len(calls)-i), 0))
 	}
 	return append(filter, end(unix.SECCOMP_RET_ALLOW), end(unix.SECCOMP_RET_TRACE))
-}()
+}
 
-// trapWrites takes the next step towards installing writeFilter in all threads of the process. The thread then repeats
-// the call at which it is stopped. Its children inherit the filter, as they do the open file.
-func (t *thread) trapWrites(r *registers) {
+// trap takes the next step towards installing a filter in all threads of the process, and sets done after the last. The
+// thread then repeats the call at which it is stopped. Its children inherit the filter, as they do its descriptors.
+func (t *thread) trap(r *registers, filter []op, done *bool) {
 	// Without capabilities, a thread must first give up set-user-ID programs. The sandbox's mounts ignore those anyway.
 	if !t.gainsNoPrivileges {
 		t.callFirst(r, &t.gainsNoPrivileges, unix.SYS_PRCTL, unix.PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)
@@ -36,13 +38,13 @@ func (t *thread) trapWrites(r *registers) {
 	}
 	// The filter lies just below the ABI's red zone. That is within the reserve that each goroutine's stack has.
 	const redZone = 128
-	instructions := encode(writeFilter)
+	instructions := encode(filter)
 	at := r.stack() - redZone - uint64(len(instructions))
 	program := at - uint64(unsafe.Sizeof(unix.SockFprog{}))
 	t.write(at, instructions)
-	t.writeWords(program, uint64(len(writeFilter)), at)
+	t.writeWords(program, uint64(len(filter)), at)
 	const flags = unix.SECCOMP_FILTER_FLAG_TSYNC | unix.SECCOMP_FILTER_FLAG_SPEC_ALLOW
-	t.callFirst(r, &t.trapsWrites, unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, program)
+	t.callFirst(r, done, unix.SYS_SECCOMP, unix.SECCOMP_SET_MODE_FILTER, flags, program)
 }
 
 // callFirst replaces the call that the thread is entering by another, sets done, and lets the thread repeat its own. No
