@@ -1,6 +1,6 @@
 # Project rules that a linter can check. The others are in harness/selftest/docs/house_test.go.
 version: "2"
-run: {build-tags: [long]}
+run: {build-tags: [long, release, tutorial]}
 linters:
   default: none
   enable: [depguard, forbidigo, funlen, gochecknoinits, gocognit, gocyclo, govet, lll, misspell, nestif, nolintlint,

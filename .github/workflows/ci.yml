@@ -36,7 +36,7 @@ jobs:
       - uses: actions/setup-node@v4
         with: {node-version: 26}
       - uses: actions/setup-python@v5
-        with: {python-version: "3.15"}
+        with: {python-version: "3.11\n3.15"} # the last is the default. Some applications of others need 3.11
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25}
       # PostgreSQL binaries, initdb's output and npm packages.

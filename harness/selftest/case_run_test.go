@@ -73,24 +73,23 @@ func (c testCase) run(ctx context.Context, t *testing.T) bool {
 	}
 	testinput.Need(t, c.needs...)
 	shared := c.copy(t) // init writes its drafts there
-	hasMiss := slices.ContainsFunc(c.lines, func(l caseLine) bool { return l.miss != "" })
 	for _, line := range c.lines {
 		project := shared
 		if line.accepts {
 			project = c.copy(t)
 		}
 		output, wrong := c.runLine(ctx, t, project, line)
-		switch isMiss := line.miss != "" || line.isInit() && hasMiss; {
+		switch {
 		case ctx.Err() != nil:
 			return false
 		case wrong == nil && line.miss != "":
 			t.Errorf("%s: this known miss is now right, so remove the mark: %s", line.name(), line.miss)
-		case wrong != nil && isMiss:
+		case wrong != nil && line.miss != "":
 			t.Logf("%s is a known miss: %v", line.name(), wrong)
 		case wrong != nil:
 			t.Errorf("%s: %v\n%s", line.name(), wrong, output)
 		}
-		if wrong != nil && c.lines[0].isInit() { // the further lines would only repeat that
+		if wrong != nil && line.isInit() { // the further lines have no drafts
 			break
 		}
 	}
@@ -150,9 +149,12 @@ func (c testCase) lostreply(
 ) (output string, status int) {
 	t.Helper()
 	line := strings.Join(slices.Concat(variables, []string{"exec", "lostreply"}, arguments), " ")
-	shell := exec.CommandContext(ctx, "bash", "-c", c.before+"\nset -f\n"+line)
+	shell := exec.CommandContext(ctx, "bash", "-c", "trap 'exit 99' ERR\n"+c.before+"\nset -f\n"+line)
 	shell.Dir = project
-	shell.Env = slices.Concat(os.Environ(), installed.Environment(c.needs...), []string{"NO_COLOR=1", "FIXED=0"})
+	shell.Env = slices.Concat(os.Environ(), installed.Environment(c.needs...), []string{"NO_COLOR=1"})
+	if c.lines[0].isInit() {
+		shell.Env = append(shell.Env, "FIXED=0")
+	}
 	shell.Cancel = func() error { return shell.Process.Signal(os.Interrupt) } // so that it stops its servers
 	shell.WaitDelay = 20 * time.Second
 	text, err := shell.CombinedOutput()
@@ -215,7 +217,7 @@ func (l caseLine) checkCoverage(t *testing.T, project, reportFile string) {
 	}
 }
 
-// A case may not run for weeks, so a change of the language or of a flag must not break it unnoticed until then.
+// A case may not run for weeks, so a change of the language or of a flag of init must not break it unnoticed until then.
 func TestCasesAreValid(t *testing.T) {
 	t.Parallel()
 	help := call(t, "init", "--help").expectStatus(t, 0).String()

@@ -133,6 +133,11 @@ func parseCase(text string) (c testCase, err error) {
 	if len(c.lines) == 0 {
 		return c, errors.New("it runs nothing")
 	}
+	for _, line := range c.lines { // a server that does not start has the status 3 too, and a panic 2
+		if slices.Max(line.statuses) > 1 && len(line.says) == 0 {
+			return c, fmt.Errorf("%s needs says", line.name())
+		}
+	}
 	return c, nil
 }
 
@@ -165,7 +170,7 @@ func (l *caseLine) set(key, value string) (err error) {
 		var pattern *regexp.Regexp
 		pattern, err = regexp.Compile(value)
 		l.says = append(l.says, pattern)
-	case key == "pin":
+	case key == "pin" && !l.isPinned:
 		l.isPinned, l.fault = true, value
 	case key == "miss" && value != "":
 		l.miss = value
@@ -218,8 +223,9 @@ func TestTheFormatOfCases(t *testing.T) {
 		status int
 		want   string // the pinned commands if the last line is right, or else a part of the error
 	}{
-		{"1,3 a.yaml\n  pin", 3, "a.yaml;"},
-		{"1,3 a.yaml", 0, "exit status 0, want [1 3]"},
+		{"1,3 a.yaml\n  says was\n  pin", 3, "a.yaml;"},
+		{"1,3 a.yaml", 3, "a needs says"},
+		{"1,3 a.yaml\n  says was", 0, "exit status 0, want [1 3]"},
 		{"1 a.yaml\n  says was \\[paid\\]\n  pin", 1, "a.yaml;"},
 		{"1 a.yaml\n  says was\n  says failed", 1, "does not match failed"},
 		{"0 b.yaml\n1 --quick --only 'a: *,b' a.yaml\n  pin c: w, at x", 1, `--only 'c: w\, at x' --quick a.yaml;`},

@@ -10,5 +10,5 @@ runs:
       env: {COMMAND: "${{ inputs.command }}"}
       run: |
         read -ra words <<<"$COMMAND"
-        sudo git config --global safe.directory "$PWD"
-        sudo env "PATH=$PATH" ".ci/${words[0]}" "${words[@]:1}"
+        git config --global safe.directory "$PWD"
+        sudo env "PATH=$PATH" "HOME=$HOME" ".ci/${words[0]}" "${words[@]:1}"

@@ -81,11 +81,12 @@ func (m move) explains(was, is string) bool {
 }
 
 // dayLayouts are the forms in which a date is part of a key or a text, as in digest:20280614, and periodLayouts those of
-// its month or year, as in INV-2028-0001. A longer one precedes those that it contains.
+// its month or year, as in INV-2028-0001.
 var (
 	dayLayouts = []string{
 		"20060102", "2006_01_02", "2006/01/02", "2006.01.02", "01/02/2006", "02/01/2006", "1/2/2006", "02.01.2006", "2.1.2006",
 		"January 2, 2006", "Jan 2, 2006", "Jan 02 2006", "02 Jan 2006", "2 Jan 2006", "2 January 2006",
+		"060102", "January 2", "Jan 2", "2 January", "2 Jan",
 	}
 	periodLayouts = []string{"January 2006", "2006-01", "2006_01", "2006/01", "200601", "2006"}
 )
@@ -105,7 +106,7 @@ func spellings(day time.Time) (all []string) {
 		all = append(all, strconv.FormatInt(day.Unix()/(24*60*60)+days, 10))
 	}
 	year, week := day.ISOWeek()
-	all = append(all, fmt.Sprintf("%d-W%02d", year, week))
+	all = append(all, fmt.Sprintf("%d-W%02d", year, week), fmt.Sprintf("%d-Q%d", day.Year(), (day.Month()+2)/3))
 	for _, layout := range periodLayouts {
 		all = append(all, day.Format(layout))
 	}
@@ -119,12 +120,13 @@ var replacers sync.Map
 func (m move) respell(text string) string {
 	replacer, exists := replacers.Load(m)
 	if !exists {
-		var pairs []string
+		var pairs [][]string
 		to := spellings(m.to)
 		for i, from := range spellings(m.from) {
-			pairs = append(pairs, from, to[i])
+			pairs = append(pairs, []string{from, to[i]})
 		}
-		replacer, _ = replacers.LoadOrStore(m, strings.NewReplacer(pairs...))
+		slices.SortStableFunc(pairs, func(a, b []string) int { return len(b[0]) - len(a[0]) }) // Feb 12 before Feb 1
+		replacer, _ = replacers.LoadOrStore(m, strings.NewReplacer(slices.Concat(pairs...)...))
 	}
 	times := append(anyTime.FindAllString(text, -1), "")
 	var moved strings.Builder

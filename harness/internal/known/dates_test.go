@@ -30,6 +30,7 @@ func TestDatesCountFromTheStart(t *testing.T) {
 		{"a period", Entry{Was: "[2027-01, INV-2027-0002]"}, "2028-06-06", "[2028-06, INV-2028-0002]", "[2028-07, INV-2028-0002]"},
 		{"a week and a day", Entry{Was: "[2027-W02, day-20830]"}, "2027-01-19", "[2027-W03, day-20837]", "[2027-W03, day-20838]"},
 		{"a term", Entry{Was: "due 02/11/2027"}, "2027-01-19", "due 02/18/2027", "due 02/19/2027"},
+		{"without a year", Entry{Was: "[Feb 12, INV270112, 2027-Q1]"}, "2028-06-06", "[Jul 7, INV280606, 2028-Q2]", "[Jul 6, INV280606, 2028-Q2]"},
 		{"an amount", Entry{Was: "2027"}, "2028-06-06", "2027", "4054"},
 	} {
 		if !valueOn(row.day, row.same).Matches(row.entry) || valueOn(row.day, row.separate).Matches(row.entry) {

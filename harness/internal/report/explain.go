@@ -34,6 +34,7 @@ func outcomes(r Result) []outcome {
 
 func outcomeOf(entry Entry) outcome {
 	if entry.Kind == Check {
+		entry.Line.Title = plain.Line(entry.Line.Title) // or its second line could read as a SUMMARY
 		return outcome{entry, entry.Line.Title, entry.Line.Verdict}
 	}
 	return outcome{entry, entry.Text, check.Inconclusive}
@@ -200,7 +201,7 @@ func factLines(entry Entry) (lines []string) {
 func previousFailure(r Result, entry Entry) *Entry {
 	var previous *Entry
 	for _, o := range notPassed(r) {
-		if o.entry.At == entry.At && o.entry.Line.Title == entry.Line.Title &&
+		if o.entry.At == entry.At && o.entry.Line.Title == plain.Line(entry.Line.Title) &&
 			o.entry.After == entry.After && o.entry.Text == entry.Text && o.entry.Failure == entry.Failure {
 			return previous
 		}

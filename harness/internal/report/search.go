@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/check"
+	"lostreply/harness/internal/plain"
 	"lostreply/harness/internal/report/story"
 	"lostreply/harness/scenario/yaml"
 )
@@ -296,7 +297,7 @@ func faultLines(search *Search) (lines []string) {
 		line := fmt.Sprintf("fault %s %5.1fs %-12s %s: %s", f.ID, f.Took.Seconds(), f.Outcome, f.Kind, f.Text)
 		var values []string
 		for _, failed := range f.Failed {
-			values = append(values, failed.Title+" was "+failed.Value)
+			values = append(values, plain.Line(failed.Title)+" was "+failed.Value)
 		}
 		if why := cmp.Or(f.Why, strings.Join(values, "; ")); why != "" {
 			line += " (" + why + ")"

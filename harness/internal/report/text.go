@@ -61,7 +61,7 @@ func (t *textReport) Result(r Result) {
 		t.printEntry(r, entry)
 	}
 	for _, limit := range r.Limits {
-		t.printf("  note not proved: %s\n", limit)
+		t.printf("  note not proved: %s\n", plain.Line(limit))
 	}
 	if r.Verdict != check.Pass {
 		t.printLines(indented(t.options.Rerun.acceptLines(r))...)

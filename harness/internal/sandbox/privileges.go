@@ -122,6 +122,9 @@ func explainForbidden(err error) error {
 				setting.name, setting.allows)
 		}
 	}
+	if errors.Is(err, unix.ENOSPC) { // see namespaces(7)
+		return errors.New("this machine allows no more namespaces: raise the limits that `sysctl -a -r 'user.max_.*_namespaces'` shows")
+	}
 	// A container hides parts of /proc, and the kernel then mounts no new one.
 	if errors.Is(err, unix.EPERM) && errors.Is(unix.Access("/proc/sys/kernel/hostname", unix.W_OK), unix.EROFS) {
 		return container
