@@ -62,8 +62,9 @@ func below(folder string, depth int) []string {
 	entries, _ := os.ReadDir(folder) // a program can't list it either
 	for _, entry := range entries {
 		path := filepath.Join(folder, entry.Name())
+		isInFolderOfFiles := strings.Contains(path, "/.envs/") // as in Cookiecutter Django
 		switch {
-		case !entry.IsDir() && (strings.HasPrefix(entry.Name(), Name) || strings.Contains(path, "/.envs/")): // as in Cookiecutter Django
+		case !entry.IsDir() && (strings.HasPrefix(entry.Name(), Name) || isInFolderOfFiles):
 			files = append(files, path)
 		case entry.IsDir() && depth > 0 && !hasOthersFiles(entry):
 			deeper = append(deeper, below(path, depth-1)...)

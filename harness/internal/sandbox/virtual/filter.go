@@ -46,7 +46,8 @@ func filterStart() []op {
 }
 
 // installFilter installs a seccomp filter that traps the time-related system calls of the calling thread and its
-// descendants, and a worker's calls that modify files by their paths. Other calls, including waits without a timeout, are not trapped.
+// descendants, and a worker's calls that modify files by their paths. Other calls, including waits without a timeout,
+// are not trapped.
 func installFilter(role Role) error {
 	allow, trace := end(unix.SECCOMP_RET_ALLOW), end(unix.SECCOMP_RET_TRACE)
 	// unlessOneOf allows the call if the loaded value is none of these.
@@ -95,7 +96,9 @@ func installFilter(role Role) error {
 		for _, call := range slices.Sorted(maps.Keys(entryCalls)) {
 			rule(call, []op{trace})
 		}
-		for _, call := range []uint64{sysCreat, unix.SYS_OPENAT2, unix.SYS_TRUNCATE, unix.SYS_UTIMENSAT, unix.SYS_INOTIFY_ADD_WATCH} {
+		for _, call := range []uint64{
+			sysCreat, unix.SYS_OPENAT2, unix.SYS_TRUNCATE, unix.SYS_UTIMENSAT, unix.SYS_INOTIFY_ADD_WATCH,
+		} {
 			rule(call, []op{trace})
 		}
 		modifies := op{Code: unix.BPF_JMP | unix.BPF_JSET, K: openToModify, Jf: 1}
