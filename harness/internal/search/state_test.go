@@ -402,3 +402,15 @@ func TestATimeoutIsNotBlamedOnASecondInstance(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEntryWithoutAFaultExcusesOnlyWhileTheBaselineFails(t *testing.T) {
+	s := stateOf(nil, "crash p [a]")
+	s.Known = []known.Entry{{Check: "orders", Was: "[a]", Fault: known.WithoutFault}}
+	if got := s.outcomeOf(s.Trials[0]); got != report.FaultFailed {
+		t.Errorf("although the baseline passes, the fault is %s", got)
+	}
+	s.Baseline.Run = runOf("[a]")
+	if got := s.outcomeOf(s.Trials[0]); got != report.FaultKnown {
+		t.Errorf("although the baseline fails alike, the fault is %s", got)
+	}
+}

@@ -258,3 +258,12 @@ func TestTheRunOfAFault(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise both requests would go to the first instance, whose lock in memory would keep them apart.
+func TestTheSecondInstanceGetsTheRivalRequest(t *testing.T) {
+	pl := searchOf(t, "concurrent-duplicate", oneRequest, workIn{"send": {inOrder(reads, sets("a"))}})
+	faults := items.Filter(pl.Faults(), func(f Planned) bool { return strings.HasSuffix(string(f.FaultID), "-at-second-server") })
+	if len(faults) == 0 || slices.ContainsFunc(faults, func(f Planned) bool { return !f.Params.SecondServes }) {
+		t.Errorf("the second instance is idle in some of %v", faults)
+	}
+}
