@@ -61,7 +61,8 @@ func startWaitingWith(t *testing.T, environment []string, arguments ...string) *
 safe_without_sandbox: true
 databases: {main: {schema: schema.sql}}
 programs:
-  stay: {command: [sh, -c, "echo up; tail -f /dev/null", %q], databases: []}
+  # A busy worker stops the clock. The wait for an idle one would use up its two hours within seconds.
+  stay: {command: [sh, -c, "echo up; tail -f /dev/null & while :; do :; done", %q], databases: []}
 facts:
   letters: {sql: "select id from letter"}
 `, mark))
