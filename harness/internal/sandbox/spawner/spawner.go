@@ -11,6 +11,7 @@ import (
 	"math"
 	"os"
 	"os/signal"
+	"reflect"
 	"runtime"
 	"strings"
 	"sync"
@@ -117,7 +118,11 @@ func (s *Spawner) Call(request Request, attached ...*os.File) (files []*os.File,
 	}
 	var failed failure
 	if err = c.send(attached, &request); err == nil {
-		files, err = c.receive(&failed, request)
+		// gob would decode into the arrays of the request's slices, which other goroutines may share.
+		reply := reflect.New(reflect.TypeOf(request).Elem())
+		if files, err = c.receive(&failed, reply.Interface()); err == nil {
+			reflect.ValueOf(request).Elem().Set(reply.Elem())
+		}
 	}
 	switch {
 	case err != nil:
