@@ -27,7 +27,7 @@ func declaredNames(spec store.Spec) (names []string) {
 	return names
 }
 
-// noteName remembers a name by which a program has connected. DATABASE_URL has the generated one, which differs in each run.
+// noteName remembers a name by which a program has connected. The generated one in DATABASE_URL needs no listing.
 func (d *database) noteName(name string) {
 	d.mutex.Lock()
 	defer d.mutex.Unlock()

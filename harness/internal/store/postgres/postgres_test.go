@@ -48,6 +48,23 @@ func (b bench) value(in store.Store, sql string) string {
 	return fmt.Sprint(table.Rows[0][0])
 }
 
+func TestEachRunHasTheSameDatabaseNames(t *testing.T) {
+	b := open(t, "databases: {main: {schema: schema.sql}, twin: {schema: schema.sql}}", "create table note (n int)")
+	var first [2]string
+	for run, slot := range []int{0, 0, 1} {
+		stores, end := b.Start(slot, storetest.Plan{})
+		const sql = "select current_database()"
+		names := [2]string{b.value(stores["main"], sql), b.value(stores["twin"], sql)}
+		if run == 0 {
+			first = names
+		}
+		if names != first || names[0] == names[1] {
+			t.Errorf("run %d has the databases %v, and the first had %v", run, names, first)
+		}
+		end()
+	}
+}
+
 func TestEffects(t *testing.T) {
 	b := open(t, oneDatabase, `
 		create table bare (n int);

@@ -132,12 +132,22 @@ func (s *Server) createFrom(ctx context.Context, template, name string) error {
 }
 
 // Clone creates a database from template, which must have no open connections, and returns the new database's name.
+// That has the lowest free number, so that the programs get the same URL in each run, and on each server.
 func (s *Server) Clone(ctx context.Context, template string) (string, error) {
-	name := fmt.Sprintf("%s_%d", template, s.clones.Add(1))
+	name := s.reserveName(template)
 	if err := s.createFrom(ctx, template, name); err != nil {
 		return "", fmt.Errorf("clone database %s: %w", template, err)
 	}
 	return name, nil
+}
+
+func (s *Server) reserveName(template string) string {
+	for number := 1; ; number++ {
+		name := fmt.Sprintf("%s_%d", template, number)
+		if _, isTaken := s.clones.LoadOrStore(name, true); !isTaken {
+			return name
+		}
+	}
 }
 
 // List creates an empty database for each name that pg_database lacks.
@@ -194,5 +204,6 @@ func (s *Server) Drop(ctx context.Context, name string) error {
 	if err := s.execute(ctx, endReaders, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)"); err != nil {
 		return fmt.Errorf("drop database %s: %w", name, err)
 	}
+	s.clones.Delete(name)
 	return nil
 }

@@ -46,9 +46,9 @@ type Server struct {
 	runAs    identity
 	dir      serverDir
 	clock    *virtual.Clock // nil for real time
-	clones   atomic.Int64   // how many databases Clone has made
 
 	closed atomic.Bool
+	clones sync.Map // has the names that Clone has given out, until Drop
 	// templates are the directories of databases that nobody writes to any more, below the data directory: see Copy.
 	templates []string
 
