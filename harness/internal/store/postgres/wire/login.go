@@ -52,6 +52,26 @@ func (b oneByteReader) Read(buffer []byte) (int, error) {
 	return b.Reader.Read(buffer[:min(1, len(buffer))])
 }
 
+// messageReader is like oneByteReader for a server's messages, but needs only two reads for each.
+type messageReader struct {
+	from io.Reader
+	rest bytes.Buffer // of the current message
+}
+
+func (m *messageReader) Read(buffer []byte) (int, error) {
+	if m.rest.Len() == 0 {
+		const typeSize, lengthSize = 1, 4
+		if _, err := io.CopyN(&m.rest, m.from, typeSize+lengthSize); err != nil {
+			return 0, err
+		}
+		length := binary.BigEndian.Uint32(m.rest.Bytes()[typeSize:])
+		if _, err := io.CopyN(&m.rest, m.from, int64(length)-lengthSize); err != nil {
+			return 0, err
+		}
+	}
+	return m.rest.Read(buffer)
+}
+
 // readStartup handles encryption negotiation until the client sends a startup message or a cancel request. It returns
 // the client's connection, wrapped in TLS if that was negotiated.
 func readStartup(ctx context.Context, client net.Conn, authority *trust.Authority) (
@@ -184,7 +204,7 @@ func (c *connection) connectServer(client *pgproto3.Backend, startup *pgproto3.S
 		return fmt.Errorf("reach the server: %w", err)
 	}
 	defer c.closeOnEnd(socket)()
-	server := pgproto3.NewFrontend(oneByteReader{socket}, socket)
+	server := pgproto3.NewFrontend(&messageReader{from: socket}, socket)
 	server.Send(startup)
 	for err = server.Flush(); err == nil; {
 		var reply pgproto3.BackendMessage
