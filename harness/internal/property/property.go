@@ -56,9 +56,21 @@ func (q Query) statement() string {
 
 // Mentions reports whether the query contains a name outside of its literals, and so may read that table.
 func (q Query) Mentions(name string) bool {
-	word := regexp.MustCompile(`(?i)(^|\W)` + regexp.QuoteMeta(name) + `($|\W)`)
-	return word.MatchString(literalOrComment.ReplaceAllString(string(q), " "))
+	text, name := strings.ToLower(string(q)), strings.ToLower(name)
+	if !strings.Contains(text, name) { // the usual case, for each table in each evaluation of a check
+		return false
+	}
+	text = " " + literalOrComment.ReplaceAllString(text, " ") + " "
+	for at := 1; at+len(name) < len(text); at++ {
+		if strings.HasPrefix(text[at:], name) && !isInWord(text[at-1]) && !isInWord(text[at+len(name)]) {
+			return true
+		}
+	}
+	return false
 }
+
+// isInWord reports whether a byte of a lower-case text matches \w.
+func isInWord(b byte) bool { return b == '_' || '0' <= b && b <= '9' || 'a' <= b && b <= 'z' }
 
 // Tables returns the tables that a valid query reads, in lower case. Unlike Mentions, it tells them from columns.
 func (q Query) Tables() (names []string) {
