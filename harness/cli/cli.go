@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/signal"
 	"reflect"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -85,6 +86,9 @@ func commandName() string {
 // sandbox re-executes the binary for its helper processes.
 func Main() {
 	sandbox.Main()
+	// The live heap is small, so the collector would run all the time. Unlike a higher GOGC, this untouched block does not
+	// multiply the memory of a search with large histories.
+	ballast := make([]byte, 32<<20)
 	if os.Getenv("CI") != "" {
 		color.NoColor = true
 	}
@@ -99,6 +103,7 @@ func Main() {
 		<-printed
 	}
 	stop()
+	runtime.KeepAlive(ballast)
 	os.Exit(status)
 }
 
