@@ -20,11 +20,12 @@ import (
 type Wire struct {
 	scripts scripts
 	time    store.Time // nil without a run
+	ticker  *ticker    // nil without a virtual clock
 }
 
 // Connection returns the parser for a new connection to the server.
 func (r *Wire) Connection() proxy.Protocol {
-	return &protocol{scripts: &r.scripts, time: r.time, subscribed: map[string]map[string]bool{}}
+	return &protocol{scripts: &r.scripts, time: r.time, ticker: r.ticker, subscribed: map[string]map[string]bool{}}
 }
 
 // protocol reads the protocol of Redis and Valkey.
@@ -32,6 +33,7 @@ type protocol struct {
 	scripts           *scripts
 	requests, replies respScanner
 	time              store.Time
+	ticker            *ticker
 	stopAlarm         func() bool // see beginWait
 	// transaction collects the commands since MULTI. It is nil outside of a transaction.
 	transaction *proxy.Request
@@ -54,6 +56,7 @@ func (r *protocol) Request(data []byte) (proxy.Request, int, error) {
 	arguments := wordReader{command}
 	name := strings.ToLower(string(arguments.next()))
 	req := r.parseCommand(name, arguments)
+	r.ticker.noteCommand()
 	if r.transaction != nil {
 		r.transaction.Values += string(command)
 	} else {
@@ -109,6 +112,9 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 	}
 	req.Item = history.Truncate(first, proxy.MaxDetail) // the ellipsis lets reports mask a part of a secret
 	afterFirst := arguments
+	if name == "client" && strings.EqualFold(string(first), "tracking") { // an expired key invalidates the client's cache
+		r.ticker.hurry(true)
+	}
 	switch {
 	case kind == noEvent:
 		req.NoEvent = true
@@ -198,14 +204,19 @@ const longWait = 3 * time.Second
 //
 // For a long, finite timeout, it sets an alarm so that the virtual clock stops just after it expires. Redis checks
 // timeouts only on its periodic tick, which the clock may delay while the server is idle. A 55 s wait could otherwise
-// outlast a 60 s lock.
+// outlast a 60 s lock. A short timeout needs the alarm only until the ticks are fast again.
 func (r *protocol) beginWait(timeout []byte, unit time.Duration) (isLong bool) {
 	count, err := strconv.ParseFloat(string(timeout), 64)
 	length := count * float64(unit)
-	if length >= float64(longWait) && length < math.MaxInt64/2 && r.time != nil && r.transaction == nil {
-		const tick = 100 * time.Millisecond // with Redis's default, hz 10
-		r.endWait()
-		r.stopAlarm = r.time.After(time.Duration(length)+tick, func() {})
+	if length > 0 && length < math.MaxInt64/2 && r.time != nil && r.transaction == nil {
+		isShort := length < float64(longWait)
+		if isShort {
+			r.ticker.hurry(false)
+		}
+		if !isShort || r.ticker.mayBeLate() {
+			r.endWait()
+			r.stopAlarm = r.time.After(time.Duration(length)+tick, r.ticker.wake)
+		}
 	}
 	return err != nil || count == 0 || length >= float64(longWait)
 }
@@ -240,6 +251,9 @@ func (r *protocol) subscribe(name string, channels wordReader) proxy.Request {
 		}
 		if name == kind {
 			current[string(channel)] = true
+			if mayAnnounceExpiry(channel) {
+				r.ticker.hurry(true)
+			}
 		} else {
 			delete(current, string(channel))
 		}
@@ -250,6 +264,11 @@ func (r *protocol) subscribe(name string, channels wordReader) proxy.Request {
 	}
 	req.NoEvent = name != kind
 	return req
+}
+
+// mayAnnounceExpiry reports whether a channel or pattern may match those of keyspace notifications, which begin with __key.
+func mayAnnounceExpiry(channel []byte) bool {
+	return len(channel) > 0 && strings.IndexByte(`_*?[\`, channel[0]) >= 0
 }
 
 // isSubscribed reports whether the server may send messages without a request.

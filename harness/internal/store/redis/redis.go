@@ -5,6 +5,7 @@
 //	read.go       reads facts
 //	effects.go    reads the changed keys from the append-only file
 //	protocol.go   follows a worker's connection; resp.go, commands.go and scripts.go help it
+//	ticks.go      slows down the server's periodic tick
 package redis
 
 import (
@@ -86,7 +87,11 @@ func (d *driver) startEmpty(ctx context.Context, spec store.Spec) (*Store, error
 	if err != nil {
 		return nil, err
 	}
-	return &Store{Server: server, spec: spec, wire: Wire{time: spec.Time}}, nil
+	s := &Store{Server: server, spec: spec, wire: Wire{time: spec.Time}}
+	if spec.Clock != nil {
+		s.wire.ticker = &ticker{time: spec.Time, do: server.Do}
+	}
+	return s, nil
 }
 
 func (d *driver) makeFolder() (_ string, err error) {
