@@ -1,6 +1,7 @@
 package timeline
 
 import (
+	"maps"
 	"sync"
 	"time"
 
@@ -19,10 +20,13 @@ type Throttle struct {
 type burst struct {
 	at      time.Duration // of the last reply
 	polls   int
-	texts   map[string]bool // of the queries after the first freeQueries polls, with their replies
+	queries int             // after the first freeQueries polls
+	texts   map[string]int  // of those queries, with their replies: the number of the last one
 	repeats int             // how many of the last queries were repeats
 	poll    history.Command // the last of them that found nothing
 	delay   time.Duration   // for that
+	held    int             // how many requests are in Hold
+	free    int             // how many queries need not wait: see resume
 }
 
 const (
@@ -48,7 +52,10 @@ func (th *Throttle) Observe(e history.Event, countsReads bool) {
 	if e.ErrorCode != "" {
 		resumed = e.Request.Time
 	}
-	if b == nil || resumed > b.at+b.delay+minDelay || len(b.texts) > maxTexts {
+	if b != nil && b.held > 0 && b.endsBefore(resumed) {
+		b.resume(resumed)
+	}
+	if b == nil || b.endsBefore(resumed) || len(b.texts) > maxTexts {
 		b = &burst{}
 		th.workers[e.WorkerID] = b
 	}
@@ -61,26 +68,49 @@ func (th *Throttle) Observe(e history.Event, countsReads bool) {
 		return
 	}
 	if b.texts == nil {
-		b.texts = map[string]bool{}
+		b.texts = map[string]int{}
 	}
 	text := withoutTimes(e, th.Start)
 	_, hasText := e.Request.Content()
-	if !b.texts[text] || !e.Idle && e.MayChange() && (!hasText || e.Kind != history.Query) { // it may be at work
-		b.texts[text], b.repeats, b.delay = true, 0, 0
+	isNew := b.texts[text] == 0
+	b.queries++
+	b.texts[text] = b.queries
+	if isNew || !e.Idle && e.MayChange() && (!hasText || e.Kind != history.Query) { // it may be at work
+		b.repeats, b.delay, b.free = 0, 0, 0
 		return
 	}
-	b.repeats++
-	if b.repeats > freeQueries && isPoll && (b.delay == 0 || b.poll == e.Command) {
+	b.repeats, b.free = b.repeats+1, max(b.free-1, 0)
+	if b.repeats > freeQueries && b.free == 0 && isPoll && (b.delay == 0 || b.poll == e.Command) {
 		b.poll, b.delay = e.Command, min(max(b.delay+b.delay/growthDivisor, minDelay), maxDelay)
 	}
 }
 
-// DelayOf returns how long a request must wait.
-func (th *Throttle) DelayOf(op *history.Operation) time.Duration {
+// endsBefore reports whether a query at this time would follow a pause.
+func (b *burst) endsBefore(at time.Duration) bool { return at > b.at+b.delay+minDelay }
+
+// resume continues a burst after the clock has jumped while a poll was held. That was no pause of the worker. But work may
+// have become due, and the held poll may carry the old time, so the loop gets two rounds without a delay.
+func (b *burst) resume(now time.Duration) {
+	// What is not part of the loop, such as an hourly batch, must count as new when it comes again.
+	maps.DeleteFunc(b.texts, func(_ string, last int) bool { return last <= b.queries-freeQueries })
+	b.at, b.delay, b.free = now, min(b.delay, minDelay), 2*len(b.texts)
+}
+
+// Hold calls sleep if a request must wait. now returns the elapsed time.
+func (th *Throttle) Hold(op *history.Operation, now func() time.Duration, sleep func(time.Duration)) {
 	th.mutex.Lock()
 	defer th.mutex.Unlock()
-	if b := th.workers[op.WorkerID]; b != nil && b.poll == op.Command {
-		return b.delay
+	b := th.workers[op.WorkerID]
+	if b == nil || b.poll != op.Command || b.delay == 0 || b.free > 0 || b.held == 0 && b.endsBefore(now()) {
+		return
 	}
-	return 0
+	delay, began := b.delay, now()
+	b.held++
+	th.mutex.Unlock()
+	sleep(delay)
+	th.mutex.Lock()
+	b.held--
+	if now() > began+delay+minDelay {
+		b.resume(now())
+	}
 }
