@@ -107,7 +107,8 @@ func release() error {
 func Database(t testing.TB, schemaFile string) string {
 	t.Helper()
 	server := Start(t)
-	database, err := server.Clone(t.Context(), template(t, server, schemaFile))
+	source := template(t, server, schemaFile)
+	database, err := server.Clone(t.Context(), source, source)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -80,9 +81,25 @@ type template struct {
 // slot is a server that consecutive runs reuse.
 type slot struct {
 	server    *cluster.Server
-	templates int    // how many the origin had when it was copied
-	state     string // what all its databases share, such as roles, as it was then
-	run       string // the last run that used it
+	templates int      // how many the origin had when it was copied
+	state     string   // what all its databases share, such as roles, as it was then
+	run       string   // the last run that used it
+	derived   []string // the templates that clone has added
+}
+
+// clone returns the name of a new database. Its own template has what would otherwise be done in each run.
+func (s *slot) clone(ctx context.Context, template string, recordsEffects bool) (string, error) {
+	derived, statements := template+"_run", ""
+	if recordsEffects {
+		derived, statements = template+"_log", recordSQL
+	}
+	if !slices.Contains(s.derived, derived) {
+		if err := s.server.Derive(ctx, template, derived, statements); err != nil {
+			return "", err
+		}
+		s.derived = append(s.derived, derived)
+	}
+	return s.server.Clone(ctx, derived, template)
 }
 
 // versionOf returns the set of servers for the PostgreSQL version that system.yaml requests, and its key. The requested
@@ -329,7 +346,7 @@ func (d *driver) Start(ctx context.Context, spec store.Spec) (store.Store, error
 	if err != nil {
 		return nil, err
 	}
-	name, err := on.server.Clone(ctx, template.Name)
+	name, err := on.clone(ctx, template.Name, spec.Effects)
 	if err != nil {
 		return nil, err
 	}

@@ -25,13 +25,10 @@ var recordSQL string
 
 // recordEffects makes the server keep its write-ahead log from now on, in a replication slot with the database's
 // name. Making a slot waits for every open transaction of the server: no worker runs there yet. A standby that is added
-// later has the slot too.
+// later has the slot too. The database's template must have run recordSQL.
 func (d *database) recordEffects(ctx context.Context) error {
 	return d.borrow(ctx, func(conn *pgx.Conn) error {
-		_, err := conn.Exec(ctx, recordSQL)
-		if err == nil {
-			_, err = conn.Exec(ctx, createSlotSQL)
-		}
+		_, err := conn.Exec(ctx, createSlotSQL)
 		return err
 	})
 }

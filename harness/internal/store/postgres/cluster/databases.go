@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -131,25 +130,6 @@ func (s *Server) createFrom(ctx context.Context, template, name string) error {
 	return s.execute(ctx, statement)
 }
 
-// Clone creates a database from template, which must have no open connections, and returns the new database's name.
-// That has the lowest free number, so that the programs get the same URL in each run, and on each server.
-func (s *Server) Clone(ctx context.Context, template string) (string, error) {
-	name := s.reserveName(template)
-	if err := s.createFrom(ctx, template, name); err != nil {
-		return "", fmt.Errorf("clone database %s: %w", template, err)
-	}
-	return name, nil
-}
-
-func (s *Server) reserveName(template string) string {
-	for number := 1; ; number++ {
-		name := fmt.Sprintf("%s_%d", template, number)
-		if _, isTaken := s.clones.LoadOrStore(name, true); !isTaken {
-			return name
-		}
-	}
-}
-
 // List creates an empty database for each name that pg_database lacks.
 func (s *Server) List(ctx context.Context, names ...string) error {
 	s.listMutex.Lock()
@@ -198,12 +178,26 @@ func (s *Server) SharedState(ctx context.Context) (state string, err error) {
 
 // Drop removes a database and ends all connections to it. It returns no error if there is no such database.
 func (s *Server) Drop(ctx context.Context, name string) error {
-	// FORCE does not end a session that still reads the database's log, such as one whose client has given up.
-	endReaders := `DO $$ BEGIN LOOP PERFORM pg_terminate_backend(active_pid) FROM pg_replication_slots
-		WHERE active AND database = '` + strings.ReplaceAll(name, "'", "''") + `'; EXIT WHEN NOT FOUND; END LOOP; END $$`
-	if err := s.execute(ctx, endReaders, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)"); err != nil {
+	err := s.endSessions(ctx, name)
+	if err == nil {
+		err = s.execute(ctx, "DROP DATABASE IF EXISTS "+quoteIdentifier(name)+" WITH (FORCE)")
+	}
+	if err != nil {
 		return fmt.Errorf("drop database %s: %w", name, err)
 	}
 	s.clones.Delete(name)
 	return nil
+}
+
+// endSessions waits until a database has no session. FORCE alone would sleep for 100 ms if one is still exiting, and does not
+// end one that reads the database's log.
+func (s *Server) endSessions(ctx context.Context, database string) error {
+	const sql = `SELECT count(pg_terminate_backend(pid)) = 0 FROM pg_stat_get_activity(NULL)
+		WHERE datid = (SELECT oid FROM pg_database WHERE datname = $1)`
+	ctx, cancel := realtime.WithDeadline(ctx, executeTimeout)
+	defer cancel()
+	return realtime.Until(ctx, func(ctx context.Context) (areGone bool, err error) {
+		err = s.queryValue(ctx, sql, &areGone, database)
+		return areGone, err
+	})
 }

@@ -69,7 +69,7 @@ func TestClonesAreFreshAndIsolated(t *testing.T) {
 	var making sync.WaitGroup
 	for range 5 {
 		making.Go(func() {
-			name, err := server.Clone(t.Context(), template)
+			name, err := server.Clone(t.Context(), template, template)
 			if err != nil {
 				t.Error(err)
 				return
@@ -99,6 +99,30 @@ func TestClonesAreFreshAndIsolated(t *testing.T) {
 	}
 }
 
+func TestACloneOfADerivedTemplate(t *testing.T) {
+	server := postgrestest.Start(t)
+	template := templateOn(t, server, cluster.RealClock)
+	if err := server.Derive(t.Context(), template, "derived", "UPDATE note SET text = 'derived'"); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct{ template, want string }{{"derived", "derived"}, {template, "as loaded"}} {
+		name, err := server.Clone(t.Context(), c.template, "run")
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := notes(t, postgrestest.Connect(t, server.ConnString(name)))
+		if name != "run_1" || !slices.Equal(got, []string{c.want}) {
+			t.Errorf("the clone %s of %s has %q", name, c.template, got)
+		}
+		if err := server.Drop(t.Context(), name); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := server.Drop(t.Context(), "derived"); err != nil {
+		t.Error(err)
+	}
+}
+
 func TestAFailedLoadLeavesNoDatabase(t *testing.T) {
 	server := postgrestest.Start(t)
 	err := server.Create(t.Context(), "broken", cluster.MovableClock,
@@ -117,7 +141,7 @@ func TestAFailedLoadLeavesNoDatabase(t *testing.T) {
 func TestRealClockInstallsNoMovableClock(t *testing.T) {
 	server := postgrestest.Start(t)
 	template := templateOn(t, server, cluster.RealClock)
-	database, err := server.Clone(t.Context(), template)
+	database, err := server.Clone(t.Context(), template, template)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,7 +1,7 @@
 // Package cluster gives a run its PostgreSQL. Read these files first:
 //   - provision.go finds or downloads the binaries, from one of those in sources.go.
 //   - server.go starts a server, which ends with this process. stop.go stops, crashes and restarts it.
-//   - databases.go makes databases, and clones them.
+//   - databases.go makes databases, and clone.go clones them.
 package cluster
 
 import (

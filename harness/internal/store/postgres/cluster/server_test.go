@@ -44,7 +44,7 @@ func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 	if err := server.Create(t.Context(), template, cluster.MovableClock, loadNote); err != nil {
 		t.Fatal(err)
 	}
-	database, err := server.Clone(t.Context(), template)
+	database, err := server.Clone(t.Context(), template, template)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -78,7 +78,7 @@ func TestCrashAndRestartKeepWhatWasCommitted(t *testing.T) {
 	if got := notes(t, postgrestest.Connect(t, url)); !slices.Equal(got, want) {
 		t.Errorf("after it all: %v", got)
 	}
-	if second, err := server.Clone(t.Context(), template); err != nil {
+	if second, err := server.Clone(t.Context(), template, template); err != nil {
 		t.Error(err)
 	} else if err := server.Drop(t.Context(), second); err != nil {
 		t.Error(err)
