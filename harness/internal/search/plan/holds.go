@@ -39,17 +39,16 @@ type rivalry struct {
 }
 
 // crashOf describes a failed exit by its status and the process's last request. It is empty for any other operation.
-func crashOf(h history.History, exit *history.Operation) (crash string) {
+func crashOf(h history.History, exit *history.Operation) string {
 	if exit.Kind != history.Exit || exit.IsCleanExit() {
 		return ""
 	}
-	crash = exit.Verb
-	for _, op := range h.Of(exit.WorkerID).Operations {
-		if op.Kind != history.Exit {
-			crash = exit.Verb + " after " + op.Shape()
+	for _, op := range slices.Backward(h.Operations) {
+		if op.WorkerID == exit.WorkerID && op.Kind != history.Exit {
+			return exit.Verb + " after " + op.Shape()
 		}
 	}
-	return crash
+	return exit.Verb
 }
 
 func (pl *Plan) rivalryOf(f Fault, p Point) (r rivalry) {
