@@ -77,7 +77,7 @@ func (i *Installer) installInto(ctx context.Context, scratch, folder string, pac
 	if err := npmInstall(ctx, tempDir, packages); err != nil {
 		return err
 	}
-	if err := os.Chmod(tempDir, 0o755); err != nil {
+	if err := errors.Join(os.Chmod(tempDir, 0o755), cache.RecordSize(tempDir)); err != nil {
 		return fmt.Errorf("install packages: %w", err)
 	}
 	if err := cache.Publish(tempDir, folder); err != nil {
