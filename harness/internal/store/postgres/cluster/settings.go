@@ -15,7 +15,7 @@ wal_writer_delay = 10s
 autovacuum = off
 bgwriter_delay = 10s
 log_checkpoints = off
-checkpoint_timeout = 1h
+checkpoint_timeout = 1d
 max_wal_size = 256MB
 min_wal_size = 32MB
 
