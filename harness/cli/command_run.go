@@ -35,6 +35,8 @@ type runCommand struct {
 	Skip     []string      `help:"Like --only, but the faults to leave out." placeholder:"NAME"`
 	Time     time.Duration `help:"End each search after this long, such as 10m. A search that is cut short exits with 3." placeholder:"DURATION"`
 	Continue bool          `help:"Resume the last search with the same --variant, --only, --skip and --shard. It is refused if a file has changed."`
+	Cold     bool          `help:"Start the programs afresh in each run of a search. By default, Node.js and Python are restored from an image of their start." xor:"starts"`
+	Restore  bool          `help:"Restore them even in a search that is too short to gain by it." xor:"starts"`
 	DryRun   bool          `help:"List the injection points and the kinds of each search, and estimate its time. With -v, list the faults in order."`
 }
 
@@ -112,6 +114,11 @@ func (c *runCommand) setSearchOptions(chosen selected) error {
 		Quick: c.Quick, FailFast: c.FailFast, DryRun: c.DryRun, Only: c.Only, Skip: c.Skip, Continue: c.Continue,
 		CanAccept: c.Repeat == 1 && !c.DryRun, SavesCheckpoints: true, Build: lostreply.Build(),
 		Shard: search.Shard{Index: index, Count: count},
+	}
+	if c.Cold {
+		c.searches.Starts = search.StartsCold
+	} else if c.Restore {
+		c.searches.Starts = search.StartsRestored
 	}
 	if c.Time > 0 {
 		c.searches.Deadline = realtime.Now().Add(c.Time)

@@ -23,6 +23,8 @@ import (
 	"lostreply/harness/scenario"
 )
 
+var restores = flag.Bool("restore", false, "give each search the flag --restore, which must change no verdict")
+
 // caseLimit only guards against a hang.
 const caseLimit = 30 * time.Minute
 
@@ -116,6 +118,9 @@ func (c testCase) runLine(ctx context.Context, t *testing.T, project string, lin
 	}
 	if !line.isInit() && !line.isComplete {
 		command = append(command, "--fail-fast")
+	}
+	if !line.isInit() && *restores && !slices.Contains(line.arguments, "--restore") {
+		command = append(command, "--restore")
 	}
 	if len(line.covers) > 0 {
 		command = append(command, "--format", "json", "--out", results)

@@ -62,6 +62,8 @@ type SearchedFault struct {
 	// IsQuick is true if --quick injects it. Took is the real time of all its runs.
 	IsQuick bool          `json:"quick,omitempty"`
 	Took    time.Duration `json:"duration_ns,omitempty"`
+	// IsRestored is true if a program of its run has started from an image.
+	IsRestored bool `json:"restored,omitempty"`
 	// Data has the tables, keys or services at the point. Turn is the fault's place in the order of runs.
 	Data []string `json:"-"`
 	Turn int      `json:"-"`
@@ -301,6 +303,9 @@ func faultLines(search *Search) (lines []string) {
 		}
 		if why := cmp.Or(f.Why, strings.Join(values, "; ")); why != "" {
 			line += " (" + why + ")"
+		}
+		if f.IsRestored {
+			line += " [restored]"
 		}
 		lines = append(lines, line)
 	}

@@ -40,6 +40,10 @@ type Hooks struct {
 	KeepSecrets bool
 	// KeepOutput keeps the workers' full output, even if no results are saved.
 	KeepOutput bool
+	// Starts says whether the programs are recorded, restored or started cold.
+	Starts prepare.SharedStarts
+	// Measured gets the run's measures. It may be nil.
+	Measured *fixture.Measures
 }
 
 // NewResult returns the result of a scenario that has not run yet.
@@ -68,12 +72,15 @@ func RunScenario(ctx context.Context, shared *prepare.Shared, s *scenario.Scenar
 		return r
 	}
 	if err == nil {
-		fx, err = fixture.New(ctx, shared, s)
+		fx, err = fixture.New(ctx, shared, s, hooks.Starts)
 	}
 	if err != nil {
 		r.Entries = append(r.Entries, inconclusiveEntry(err, s.At))
 	} else {
 		err = executeWithSidecars(ctx, fx, &r, hooks)
+		if hooks.Measured != nil {
+			*hooks.Measured = fx.Measures()
+		}
 		r.History.Workers = describeWorkers(fx, s, shared.SavesResults() || hooks.KeepOutput)
 		if err := fx.TearDown(context.WithoutCancel(ctx)); err != nil {
 			r.Entries = append(r.Entries, inconclusiveEntry(fmt.Errorf("tear down: %w", err), s.At))

@@ -37,6 +37,16 @@ func (w *WarmUp) Run(ctx context.Context, furtherRuns int, run func(context.Cont
 	}))
 }
 
+// UntilSettling calls run, which must execute a workload with the given context and hooks. It cancels that before the horizon.
+func UntilSettling(ctx context.Context, hooks Hooks, run func(context.Context, Hooks)) {
+	ctx, stop := context.WithCancel(ctx)
+	defer stop()
+	run(ctx, beforeSettling(hooks, func(fx *fixture.Fixture) {
+		_ = fx.Pass(ctx, 0) // a program may still be starting
+		stop()
+	}))
+}
+
 // beforeSettling returns hooks that also call do before the `settle` step that kills the workers.
 func beforeSettling(hooks Hooks, do func(*fixture.Fixture)) Hooks {
 	var running *fixture.Fixture

@@ -80,7 +80,7 @@ func (b *Sandbox) keepCaches() {
 }
 
 func (b *Sandbox) cacheRule() *cacheRule {
-	return &cacheRule{Projects: b.projects, Sources: b.view.Sources}
+	return &cacheRule{Projects: b.projects, Scratch: b.scratch, Sources: b.view.Sources}
 }
 
 const classArchiveExt = ".jsa"
@@ -94,6 +94,7 @@ type cacheRule struct {
 	UserCache    string             // as the XDG Base Directory Specification defines it
 	StartUpFiles map[string]version // the files at the first connection; none if a program had ended before
 	Projects     []string           // no directory around one of these is a cache
+	Scratch      string             // see Options
 	Sources      sources
 	Kept         []Layer // what earlier runs have left
 
@@ -165,6 +166,8 @@ func (c *cacheRule) kindOf(view, folder string) cacheKind {
 	kind := c.kindOf(view, parent)
 	switch {
 	case kind == noCache && !exists(c.Sources.onMachine(parent)): // later runs must not inherit a new directory
+	case c.Scratch != "" && isWithin(folder, c.Scratch):
+		kind = noCache
 	case slices.ContainsFunc(c.Projects, func(project string) bool { return isWithin(project, folder) }):
 		kind = noCache
 	case compilerCaches.MatchString(name),

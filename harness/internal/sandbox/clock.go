@@ -90,5 +90,5 @@ func (r *makeClockFile) Execute([]*os.File) ([]*os.File, error) {
 type tryClock struct{ Tried bool }
 
 func (*tryClock) Execute(attached []*os.File) ([]*os.File, error) {
-	return nil, virtual.Join(attached[0], virtual.Server)
+	return nil, virtual.Join(attached[0], virtual.Server, "")
 }

@@ -5,6 +5,7 @@
 //	start.go       processes: one PID namespace per run, which its programs can't leave
 //	container.go   an image as a program's root file system, with enter.go
 //	clock.go       a virtual clock shared by the programs of a run (package virtual)
+//	starts.go      images of the programs' starts, which the runs of a search share (package snapshot)
 //	netns/         a network namespace per program, in which all connections go to lostreply
 //
 // Like a container, a sandbox protects against accidents. It is no defense against kernel exploits.
@@ -31,6 +32,7 @@ import (
 
 	"lostreply/harness/internal/sandbox/netns"
 	"lostreply/harness/internal/sandbox/process"
+	"lostreply/harness/internal/sandbox/snapshot"
 	"lostreply/harness/internal/sandbox/spawner"
 	"lostreply/harness/internal/sandbox/virtual"
 )
@@ -43,7 +45,7 @@ func Main() {
 	enterMain()
 	spawner.Main(append(netns.Requests(),
 		&prepare{}, &makeView{}, &isEmpty{}, &start{}, &adopt{}, &saveLayer{}, &listChanges{}, &remove{},
-		&findFiles{}, &pack{}, &unpack{}, &makeClockFile{}, &tryClock{}, &overrideFiles{})...)
+		&findFiles{}, &pack{}, &unpack{}, &makeClockFile{}, &tryClock{}, &overrideFiles{}, &servePIDs{})...)
 }
 
 // Config contains the settings shared by all sandboxes of a Factory.
@@ -178,6 +180,10 @@ type Options struct {
 	Below []Layer
 	// Containers lists the image root file systems in which programs can run: see Program.User.
 	Containers []Container
+	// Starts is for Sandbox.FollowStarts.
+	Starts snapshot.Use
+	// Scratch is a directory of which later sandboxes get nothing, not even a cache.
+	Scratch string
 }
 
 // Sandbox is the isolated file system and PID namespace of one run. It is safe for concurrent use.
@@ -187,7 +193,9 @@ type Sandbox struct {
 	maker      *Factory
 	init       *spawner.Spawner
 	view       makeView
+	starts     snapshot.Use
 	projects   []string   // as in Options, without links
+	scratch    string     // likewise
 	files      []*os.File // as makeView returns them
 	namespaces []*os.File // those of files that programs enter
 
@@ -205,9 +213,12 @@ func (m *Factory) Open(options Options) (*Sandbox, error) {
 	if err != nil {
 		return nil, fmt.Errorf("make a sandbox: %w", err)
 	}
-	box, err := m.open(below, options.Containers, "")
+	box, err := m.open(below, options, "")
 	if err != nil {
 		return nil, err
+	}
+	if options.Scratch != "" {
+		box.scratch, _ = realPath(options.Scratch)
 	}
 	for _, project := range options.Projects {
 		if path, err := realPath(project); err == nil {
@@ -230,7 +241,7 @@ func (m *Factory) Server(folder string, clock *virtual.Clock) (_ Program, err er
 	m.serversMutex.Lock()
 	defer m.serversMutex.Unlock()
 	if m.servers[folder] == nil {
-		box, err := m.open(nil, nil, folder)
+		box, err := m.open(nil, Options{}, folder)
 		if err != nil {
 			return Program{}, err
 		}
@@ -239,17 +250,20 @@ func (m *Factory) Server(folder string, clock *virtual.Clock) (_ Program, err er
 	return Program{Sandbox: m.servers[folder], Clock: clock}, nil
 }
 
-func (m *Factory) open(below []Layer, containers []Container, serverFolder string) (_ *Sandbox, err error) {
+func (m *Factory) open(below []Layer, options Options, serverFolder string) (_ *Sandbox, err error) {
 	number := m.opened.Add(1)
-	box := &Sandbox{maker: m, view: makeView{
+	box := &Sandbox{maker: m, starts: options.Starts, view: makeView{
 		Storage:      m.storage,
 		Name:         fmt.Sprint(number),
 		Below:        below,
 		Covers:       m.config.Overrides,
 		LastPID:      lastPID(number),
-		Containers:   containers,
+		Containers:   options.Containers,
 		ServerFolder: serverFolder,
 	}}
+	if options.Starts.Records {
+		box.view.LastPID = snapshot.FirstPID
+	}
 	if box.init, err = m.acquireInit(); err != nil {
 		return nil, fmt.Errorf("make a PID namespace: %w", err)
 	}
@@ -288,9 +302,9 @@ func (m *Factory) layersFor(options Options) (layers []Layer, err error) {
 // so that a host PID file matches no sandboxed process. They also vary between runs, as in production; otherwise an
 // idempotency key that contains a PID would seem stable.
 func lastPID(sandbox int64) (pid int) {
-	text, _ := os.ReadFile("/proc/sys/kernel/ns_last_pid")
+	text, _ := os.ReadFile(snapshot.LastPIDFile)
 	_, _ = fmt.Sscan(string(text), &pid)
-	return pid + int(sandbox%50)*100
+	return max(pid, snapshot.EndPID) + int(sandbox%50)*100
 }
 
 // acquireInit returns an idle PID namespace or creates one. Namespaces are pooled because their init process is slow to
@@ -308,11 +322,14 @@ func (m *Factory) acquireInit() (*spawner.Spawner, error) {
 }
 
 // isEmpty is a request to process 1 of a PID namespace. It fails if there is any other process.
-type isEmpty struct{ Checked bool }
+type isEmpty struct{ HadImages bool }
 
-func (*isEmpty) Execute([]*os.File) ([]*os.File, error) {
+func (r *isEmpty) Execute([]*os.File) ([]*os.File, error) {
 	if !errors.Is(unix.Kill(-1, 0), unix.ESRCH) {
 		return nil, errors.New("processes are left")
+	}
+	if r.HadImages {
+		return nil, holdsNoRecordedID()
 	}
 	return nil, nil
 }
@@ -326,7 +343,7 @@ func (b *Sandbox) Close() error {
 	b.keepCaches()
 	spawner.CloseAll(b.files)
 	var err error
-	if _, notEmpty := b.init.Call(&isEmpty{}); notEmpty != nil {
+	if _, notEmpty := b.init.Call(&isEmpty{HadImages: b.starts.Images != nil}); notEmpty != nil {
 		// Closing PID 1 kills them. Don't wait: it exits only after this process has reaped its children there.
 		go b.init.Close()
 	} else {

@@ -35,6 +35,10 @@ type Program struct {
 	Clock *virtual.Clock
 	// TrapsCommits stops the program at its SQLite commits. It requires a Clock: see virtual.Clock.WatchCommits.
 	TrapsCommits bool
+	// Worker is the name under which the Clock counts its processes, and IsFirstStart is true unless it has run before. Only then
+	// may it be restored: see Sandbox.FollowStarts.
+	Worker       string
+	IsFirstStart bool
 }
 
 // Stopped implements process.Host.
@@ -117,7 +121,8 @@ func (p Program) ForkExec(path string, args []string, attributes *syscall.ProcAt
 	}
 	request := start{Path: path, Args: args, Dir: attributes.Dir, Env: attributes.Env, Sys: *attributes.Sys,
 		Namespaces: len(attached), InterceptListen: p.Network != nil, Contained: p.Contained, OnClock: p.Clock != nil,
-		TrapsCommits: p.TrapsCommits}
+		TrapsCommits: p.TrapsCommits, Worker: p.Worker,
+		TrapsStarts: p.starts.Images != nil && p.IsFirstStart && !p.Contained && p.User == nil}
 	if p.Contained || p.User != nil {
 		request.Self, _ = os.Executable() // /proc is there, or there would be no sandbox
 		request.Entry = &entry{Path: path, Dir: attributes.Dir, NewPID: p.Contained, User: p.User, OneID: HasOneID(),
@@ -166,6 +171,8 @@ type start struct {
 	Contained       bool
 	OnClock         bool
 	TrapsCommits    bool
+	TrapsStarts     bool
+	Worker          string
 	Entry           *entry // nil unless lostreply must start again, from the path Self
 	Self            string
 
@@ -222,10 +229,14 @@ func (r *start) joinClock(socket *os.File) error {
 	if r.InterceptListen {
 		role = virtual.Worker
 	}
-	if err := virtual.Join(socket, role); err != nil || !r.TrapsCommits {
-		return err
+	err := virtual.Join(socket, role, r.Worker)
+	if err == nil && r.TrapsCommits {
+		err = virtual.TrapCommits()
 	}
-	return virtual.TrapCommits()
+	if err == nil && r.TrapsStarts {
+		err = virtual.TrapStarts()
+	}
+	return err
 }
 
 // keepRootsAccess is for a program that root starts as another user, with ambient capabilities. It makes them apply

@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"lostreply/harness/internal/sandbox/netns"
+	"lostreply/harness/internal/sandbox/snapshot"
 	"lostreply/harness/internal/sandbox/spawner"
 )
 
@@ -97,7 +98,7 @@ func (r *makeView) Execute([]*os.File) ([]*os.File, error) {
 		files = append(files, file)
 	}
 	// If this fails, the ids just go on from the last sandbox in this namespace.
-	_ = os.WriteFile("/proc/sys/kernel/ns_last_pid", fmt.Append(nil, r.LastPID), 0)
+	_ = os.WriteFile(snapshot.LastPIDFile, fmt.Append(nil, r.LastPID), 0)
 	if err := becomeRoot(b.root); err != nil {
 		return files, err
 	}

@@ -23,6 +23,7 @@ type executor interface {
 	WhySkipped(context.Context, *scenario.Scenario) (string, error)
 	VariantOf(*scenario.Scenario) string
 	CacheDir() string
+	NewStarts() (*prepare.Starts, error)
 	StampOf(context.Context, *scenario.System) prepare.Stamp
 	WhatChanged(context.Context, prepare.Stamp, *scenario.System) string
 }

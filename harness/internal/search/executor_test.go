@@ -22,13 +22,16 @@ import (
 	"lostreply/harness/scenario"
 )
 
-// outcomes has the outcomes of successive runs by their name, of which the last one repeats. Any other run passes.
+// outcomes has the outcomes of successive runs by their name, of which the last one repeats. Any other run passes. The name of a
+// restored run ends with a star.
 //
 //	ok        the check passes
 //	[a]       it fails with that value
 //	ticks[a]  it fails with that value, unless the run gets exact timers
 //	missed    the fault's point does not come
 //	trouble   the run is inconclusive
+//	damaged   a restore has failed
+//	forks     the check passes, and the worker forks
 //	hangs     the run lasts until it is cancelled
 type outcomes map[string]string
 
@@ -142,9 +145,25 @@ func historyOf(s *scenario.Scenario) history.History {
 	return b.History()
 }
 
-func (e *scripted) run(ctx context.Context, s *scenario.Scenario, _ runner.Hooks) report.Result {
-	return e.runAs(ctx, nameOfRun(s), s)
+func (e *scripted) run(ctx context.Context, s *scenario.Scenario, hooks runner.Hooks) report.Result {
+	name := nameOfRun(s)
+	if hooks.Starts.Starts == nil {
+		return e.runAs(ctx, name, s)
+	}
+	if name += "*"; hooks.Starts.Records {
+		name = "record"
+	}
+	hooks.Measured.Images.Workers = []string{"w"}
+	switch e.outcomes[name] {
+	case "damaged":
+		hooks.Measured.Images.Damage = "damaged"
+	case "forks":
+		hooks.Measured.Lifecycle = map[string]int{"w forks": 1}
+	}
+	return e.runAs(ctx, name, s)
 }
+
+func (*scripted) NewStarts() (*prepare.Starts, error) { return new(prepare.Shared).NewStarts() }
 
 func (e *scripted) runAs(ctx context.Context, name string, s *scenario.Scenario) report.Result {
 	e.ran = append(e.ran, name)

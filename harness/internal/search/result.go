@@ -187,6 +187,7 @@ func (s *State) faults(trials []*Trial) []report.SearchedFault {
 		fault := report.SearchedFault{
 			ID: t.ID, Kind: t.Kind, Point: t.Names[0], Target: t.Target, Text: t.Text, Site: t.Site,
 			Outcome: s.outcomeOf(t), Why: t.reason(), IsQuick: t.IsQuick, Took: t.Took, Data: t.Data, Turn: t.Turn,
+			IsRestored: t.IsRestored,
 		}
 		for _, f := range t.Failures {
 			failed := report.FailedCheck{Title: f.Line.Title, Value: f.Value.Text}

@@ -4,6 +4,7 @@
 //   - runner.go runs any scenario, and search.go executes the runs of one search. executor.go starts each run.
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - timers.go decides which failing runs get exact timers, and repeat.go makes the runs that `accept` needs.
+//   - starts.go decides which runs get restored programs, and spending.go says where the time of the runs goes.
 //   - selection.go chooses among its faults, and saved.go keeps what the next search needs.
 //   - state.go has the outcomes of its runs. result.go, known.go, moves.go and groups.go judge them, and run nothing.
 //   - found.go acts on a new failure while other runs are in progress.
@@ -33,6 +34,8 @@ type Options struct {
 	CanAccept bool
 	// Quick injects only the faults that are Trial.IsQuick.
 	Quick bool
+	// Starts says whether programs are restored.
+	Starts Starts
 	// DryRun only plans the faults of a search.
 	DryRun bool
 	// Only and Skip select the faults of a search by kind, ID, point, program, table, key or service.

@@ -33,11 +33,12 @@ const minDeadline = 2 * time.Minute
 // search is one execution of a searching scenario.
 type search struct {
 	*Runner
-	scenario *scenario.Scenario
-	start    time.Time // of the clock of every run
-	secrets  *secret.Set
-	workload *plan.Workload
-	baseline report.Result
+	scenario         *scenario.Scenario
+	start            time.Time // of the clock of every run
+	secrets          *secret.Set
+	workload         *plan.Workload
+	baseline         report.Result
+	baselineMeasures fixture.Measures
 	// canLocate is true if a program has a runtime whose source lines package source can find.
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
@@ -60,6 +61,8 @@ type search struct {
 	runs       map[*Trial]faultRun
 	checkpoint checkpoint
 	savedAt    time.Time
+	sharing    sharing
+	spending   spending // of the runs with a fault
 	// announced has the shapes of the values that Options.OnFailure has got.
 	announced map[LineID][]string
 }
@@ -74,6 +77,7 @@ type judgedRun struct {
 type faultRun struct {
 	plan.Planned
 	report.Result
+	measures fixture.Measures
 }
 
 func (r *Runner) newSearch(s *scenario.Scenario) *search {
@@ -165,6 +169,7 @@ func (r *Runner) search(ctx context.Context, s *scenario.Scenario) report.Result
 		first = x.explainShown(ctx)
 	}
 	x.state.Header.Duration = realtime.Since(began)
+	x.noteSpending(x.state.Header.Duration)
 	if len(x.state.Trials) > 0 && !r.options.DryRun {
 		x.saveCheckpoint()
 		x.rememberFailures()
@@ -227,8 +232,9 @@ func (x *search) execute(ctx context.Context) {
 	x.warmUp.Run(looking, len(pending), func(ctx context.Context, hooks runner.Hooks) {
 		x.runOnce(ctx, x.scenarioOf(x.workload.Baseline()), hooks)
 	})
+	x.shareStarts(looking, len(pending))
 	x.sparesTimers = true
-	x.runAll(ctx, x.failuresFirst(pending))
+	x.runFaults(ctx, pending)
 	hasRun := func(t *Trial) bool { return t.Outcome != report.FaultNotRun }
 	if errors.Is(context.Cause(ctx), errTimeIsOver) && len(pending) > 0 && !slices.ContainsFunc(pending, hasRun) {
 		x.state.Notes = append(x.state.Notes, "--time was over before a fault had ended, so --continue needs a longer one")
@@ -258,7 +264,7 @@ func (x *search) runBaseline(ctx context.Context, workload *plan.Workload) {
 	looking, release := x.untilStopped(ctx)
 	defer release()
 	x.baseline = x.runOnce(looking, x.scenarioOf(workload.Baseline()), x.warmUp.Watch(runner.Hooks{
-		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages,
+		KeepSecrets: true, KeepOutput: true, Begin: x.watchLanguages, Measured: &x.baselineMeasures,
 		End: func(_ context.Context, fx *fixture.Fixture) error {
 			x.secrets = x.secrets.WithPasswords(fx.Passwords()...)
 			x.factColumns, x.serverPorts = fx.FactColumns, fx.ServerPorts()
@@ -484,7 +490,7 @@ func (x *search) compensationFaults(ctx context.Context, pl *plan.Plan, all []pl
 		if x.state.holdsUnderFault(outcome) {
 			further = append(further, plan.New(workload, workload.WithoutInjection(run.History)).FaultsBeyond(pl)...)
 		} else { // each further fault would repeat that failure
-			x.planningRuns[first.ID()] = judgedRun{faultRun{first, run}, outcome}
+			x.planningRuns[first.ID()] = judgedRun{faultRun{Planned: first, Result: run}, outcome}
 			x.state.Notes = append(x.state.Notes,
 				"no second fault follows this one, as its own run does not pass: "+x.secrets.Redact(first.String()))
 		}
@@ -550,6 +556,9 @@ func (x *search) runAll(ctx context.Context, pending []*Trial) {
 			outcome.Took = realtime.Since(started)
 			x.mutex.Lock()
 			defer x.mutex.Unlock()
+			if outcome.IsRestored && !x.sharing.isOn { // see runFaults
+				outcome = Run{Outcome: report.FaultNotRun}
+			}
 			if outcome.Outcome != report.FaultNotRun {
 				done++
 			}

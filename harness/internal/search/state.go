@@ -133,6 +133,8 @@ type Run struct {
 	Took time.Duration `json:",omitempty"`
 	// LacksTimers is true if the run has gone without exact timers, although a check failed: see search.needOf.
 	LacksTimers bool `json:",omitempty"`
+	// IsRestored is true if a program has started from an image: see starts.go.
+	IsRestored bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
 	Explanation *Explanation `json:",omitempty"`
 }

@@ -9,6 +9,7 @@ import (
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner"
 	"lostreply/harness/internal/runner/fixture"
+	"lostreply/harness/internal/runner/prepare"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
@@ -44,8 +45,13 @@ func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanni
 // runWithFurtherRuns runs a fault until State.decide has its outcome.
 func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (shown faultRun, outcome Run) {
 	trial := x.trialOf(fault)
-	for {
-		run, last := x.runOnceWith(ctx, fault)
+	for last := (Run{}); ; {
+		var run faultRun
+		if last.Outcome == report.FaultNotInjected && last.ShorterHold == 0 { // the restore may be why its point did not come
+			run, last = x.runOnceWith(ctx, fault, nil)
+		} else {
+			run, last = x.runRestored(ctx, fault, trial)
+		}
 		next, mayRepeat := fault.Again(last.ShorterHold)
 		d := x.state.decide(trial, outcome, last, mayRepeat)
 		outcome = d.outcome
@@ -95,20 +101,26 @@ func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool)
 		first, further, showsFurther = further, first, true
 	}
 	first.Failures = slices.Concat(first.Failures, items.Without(further.Failures, first.hasFailure))
+	first.IsRestored = first.IsRestored || further.IsRestored
 	first.LacksTimers = first.LacksTimers || further.LacksTimers
 	return first, showsFurther
 }
 
-func (x *search) runOnceWith(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true}
+// runOnceWith makes one run of a fault. If starts is nil, its programs start cold.
+func (x *search) runOnceWith(ctx context.Context, fault plan.Planned, starts *prepare.Starts) (faultRun, Run) {
+	run := faultRun{Planned: fault}
+	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true, Starts: prepare.SharedStarts{Starts: starts}, Measured: &run.measures}
 	s := x.scenarioOf(fault.Steps())
 	settleOf(s).NeedOf = func(line check.Line) step.Need { return x.needOf(fault, line) }
-	run := faultRun{fault, x.executor.run(ctx, s, hooks)}
+	run.Result = x.executor.run(ctx, s, hooks)
 	if ctx.Err() != nil {
 		return run, Run{Outcome: report.FaultNotRun}
 	}
+	x.mutex.Lock()
+	x.spending.add(run.Duration, run.measures)
+	x.mutex.Unlock()
 	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
-	outcome.LacksTimers = settleOf(s).LacksTimers
+	outcome.LacksTimers, outcome.IsRestored = settleOf(s).LacksTimers, len(run.measures.Images.Workers) > 0
 	if outcome.Outcome != report.FaultPassed {
 		outcome.AddedInstance = fault.AddedInstance(run.History)
 		outcome.LongHold = fault.LongHold(run.History)

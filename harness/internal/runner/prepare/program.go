@@ -51,6 +51,9 @@ type Start struct {
 	// Clock is nil for real time. For Contained, see sandbox.Program.
 	Clock     *virtual.Clock
 	Contained bool
+	// Worker is as in sandbox.Program. Starts is nil unless this start may be restored.
+	Worker string
+	Starts *Starts
 }
 
 // Spec returns the process specification for starting the program. The caller sets Name and Marker in the result.
@@ -66,7 +69,7 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 	for name, address := range routes.StoreURLs {
 		values.addStore(name, address)
 	}
-	if err := values.choosePorts(&p.Program); err != nil {
+	if err := values.choosePorts(&p.Program, start); err != nil {
 		return process.Spec{}, err
 	}
 	if p.container != nil {
@@ -83,7 +86,10 @@ func (p Program) Spec(start Start) (process.Spec, error) {
 	if !ok {
 		return spec, nil
 	}
-	host := sandbox.Program{Sandbox: routes.Sandbox, Network: private, Contained: start.Contained, Clock: start.Clock}
+	host := sandbox.Program{
+		Sandbox: routes.Sandbox, Network: private, Contained: start.Contained, Clock: start.Clock, Worker: start.Worker,
+		IsFirstStart: start.Starts != nil,
+	}
 	if p.Build == nil { // a Go program trusts the machine's certificate bundles, and the sandbox replaces those anyway
 		host.Overrides = p.trust.coversFor(trust.Program{Command: spec.Path, Folder: spec.Dir, Environment: spec.Env})
 	}
@@ -114,6 +120,7 @@ func (p Program) containerSpec(start Start, arguments []string) (process.Spec, e
 			Contained: !c.hasInit,
 			User:      &c.user,
 			Clock:     start.Clock,
+			Worker:    start.Worker,
 		},
 		Owns:      private.Has,
 		Contained: !c.hasInit,
@@ -183,7 +190,7 @@ func (v Placeholders) addArguments(arguments map[string]string) {
 }
 
 // choosePorts adds a free port of 127.0.0.1 for each ${port.NAME} that a program uses.
-func (v Placeholders) choosePorts(program *scenario.Program) error {
+func (v Placeholders) choosePorts(program *scenario.Program, start Start) error {
 	var texts []string
 	for _, word := range program.Command {
 		texts = append(texts, word.Value)
@@ -198,7 +205,7 @@ func (v Placeholders) choosePorts(program *scenario.Program) error {
 		if !strings.HasPrefix(name, "port.") || v[name] != "" {
 			continue
 		}
-		port, err := freePort()
+		port, err := start.Starts.port(start.Worker, name)
 		if err != nil {
 			return fmt.Errorf("find a free port for ${%s}: %w", name, err)
 		}

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 
@@ -32,6 +31,8 @@ type Resources struct {
 	Time       *timeline.Timeline
 	// Scratch is the directory for ${scratch}.
 	Scratch string
+	// Starts is nil if all programs start cold.
+	Starts *Starts
 	// Routes is the configuration for route.Connect. The caller fills in the per-worker fields Program and Abort.
 	Routes route.Config
 
@@ -40,14 +41,16 @@ type Resources struct {
 	keeper   *process.Keeper
 }
 
-// Begin prepares what is still missing for a scenario, and returns what a run of it needs.
-func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resources, err error) {
+// Begin prepares what is still missing for a scenario, and returns what a run of it needs. starts need a virtual
+// clock.
+func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario, starts SharedStarts) (_ *Resources, err error) {
 	if err := shared.mayRun(ctx, s.System); err != nil {
 		return nil, err
 	}
 	r := &Resources{
 		Options:  shared.options,
 		Programs: map[string]Program{},
+		Starts:   starts.Starts,
 		keeper:   shared.keeper,
 		id:       shared.runID,
 		name:     shared.nameRun(s),
@@ -60,17 +63,20 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resou
 	}
 	setup, _ := shared.resultOfSetup(s)
 	r.SetupFiles = setup.files
-	if r.Scratch, err = os.MkdirTemp("", "lostreply-scratch-"); err != nil {
+	if r.Starts != nil {
+		r.Scratch = r.Starts.scratch
+	} else if r.Scratch, err = makeScratch(r.keeper); err != nil {
 		return nil, fmt.Errorf("make the scenario's scratch folder: %w", err)
 	}
 	var slot int
 	slot, r.freeSlot = shared.clocks.TakeSlot()
-	err = r.keeper.WatchDirectory(r.Scratch)
-	if err == nil { // a sandbox may show only the directories that were there before it
-		r.Sandbox, err = shared.openSandbox(ctx, s.System, r.SetupFiles)
-	}
+	// A sandbox may show only the directories that were there before it.
+	r.Sandbox, err = shared.openSandbox(ctx, s.System, sandbox.Options{Below: r.SetupFiles, Starts: starts.use(), Scratch: r.Scratch})
 	if err == nil {
 		r.Time, err = shared.newTimeline(ctx, s, slot)
+	}
+	if err == nil && r.Starts != nil {
+		err = r.Sandbox.FollowStarts(r.Time.Clock, r.Time.Start)
 	}
 	if err == nil {
 		r.Routes, err = shared.routesOf(ctx, s, r.Sandbox, r.Time)
@@ -86,8 +92,11 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario) (_ *Resou
 }
 
 // Marker returns the environment variable value that identifies the processes of one start of a worker: see
-// process.Marker.
-func (r *Resources) Marker(worker string, incarnation int) string {
+// process.Marker. For an image, it must be the same in each run. Its network then tells whose a process is.
+func (r *Resources) Marker(program Program, worker string, incarnation int) string {
+	if r.Starts != nil && program.container == nil {
+		return process.Marker(r.id, worker, incarnation)
+	}
 	return process.Marker(r.id, r.name+":"+worker, incarnation)
 }
 
@@ -96,8 +105,14 @@ func (r *Resources) Close() error {
 	if r.Time != nil {
 		r.Time.Work.Close()
 	}
+	if r.Starts != nil && r.Time != nil {
+		r.Time.Clock.EndStarts() // the tracer would keep the images in memory
+	}
 	r.freeSlot()
-	return errors.Join(r.Sandbox.Close(), os.RemoveAll(r.Scratch), r.keeper.ForgetDirectory(r.Scratch))
+	if r.Starts != nil {
+		return r.Sandbox.Close()
+	}
+	return errors.Join(r.Sandbox.Close(), removeScratch(r.keeper, r.Scratch))
 }
 
 // newTimeline returns the timeline for a run, with its virtual clock, if any, set to the scenario's start date. slot

@@ -16,6 +16,7 @@ import (
 	"lostreply/harness/internal/proxy"
 	"lostreply/harness/internal/runner/route"
 	"lostreply/harness/internal/runner/timeline"
+	"lostreply/harness/internal/sandbox"
 	"lostreply/harness/internal/sandbox/process"
 	"lostreply/harness/internal/sandbox/secret"
 	"lostreply/harness/internal/store"
@@ -148,7 +149,7 @@ func (shared *Shared) runSetupProgram(ctx context.Context, setup *setupRun, prog
 	defer stop(nil)
 	s, t, stores := setup.scenario, setup.time, setup.storesOf(program)
 	run := "setup:" + shared.nameRun(s)
-	box, err := shared.openSandbox(ctx, s.System, setup.files)
+	box, err := shared.openSandbox(ctx, s.System, sandbox.Options{Below: setup.files})
 	if err != nil {
 		return err
 	}

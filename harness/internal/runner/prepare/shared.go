@@ -302,7 +302,7 @@ func (shared *Shared) mayRun(ctx context.Context, system *scenario.System) error
 
 // openSandbox makes a sandbox for the programs of a system. It is nil if the machine allows none.
 func (shared *Shared) openSandbox(
-	ctx context.Context, system *scenario.System, below []sandbox.Layer,
+	ctx context.Context, system *scenario.System, options sandbox.Options,
 ) (*sandbox.Sandbox, error) {
 	isolation, err := shared.isolation.get(ctx)
 	if err != nil {
@@ -312,7 +312,6 @@ func (shared *Shared) openSandbox(
 		shared.options.warnOfMachine(fmt.Sprintf("programs get no sandbox, and can reach real services and files: %v",
 			isolation.whyShared))
 	}
-	options := sandbox.Options{Below: below}
 	for _, program := range system.Programs.Entries {
 		options.Projects = append(options.Projects, system.Path(program.Value.Folder.Value))
 		c, err := shared.containerOf(ctx, system, program.Name)

@@ -7,7 +7,8 @@
 //   - The tracer finds out when all threads are blocked, and wakes them at their deadlines (idle.go).
 //   - It gives the time to the files that workers modify (modified.go, writes.go, watchers.go).
 //   - It corrects the timestamps of the files through which a server watches its children (heartbeats.go).
-//   - On request, it also stops threads at SQLite commits (commits.go).
+//   - On request, it also stops threads at SQLite commits (commits.go), and records or restores the starts of programs
+//     (starts.go).
 //
 // The kernel never sees a deadline. So time stands still until somebody calls [Clock.Move].
 //
@@ -23,6 +24,7 @@
 package virtual
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/binary"
 	"errors"
@@ -55,6 +57,7 @@ const (
 // safe for concurrent use.
 type Clock struct {
 	page    *page
+	path    string // where programs find its file
 	tracer  *os.Process
 	control *net.UnixConn
 	socket  *os.File // the same, for Join
@@ -62,7 +65,7 @@ type Clock struct {
 	mutex    sync.Mutex
 	began    int64 // the monotonic time of the last Reset
 	last     uint64
-	awaited  map[uint64]chan answer // by command.ID; nil if the tracer has ended
+	awaited  map[uint64]chan reply // by command.ID; nil if the tracer has ended
 	lastMove uint64
 	lost     []string
 	onCommit func(CommitStop) // see WatchCommits; may be nil
@@ -86,6 +89,9 @@ const (
 	askStopped
 	reset
 	proceed
+	followStarts
+	endStarts
+	askTally
 )
 
 // answer is a message from the tracer. If its ID is 0, it has a Commit, or a line for Clock.UnsupportedTimers follows.
@@ -95,6 +101,12 @@ type answer struct {
 	Some, All bool // see Clock.Stopped
 
 	Commit CommitStop
+}
+
+// reply is an answer with the text that has followed it.
+type reply struct {
+	answer
+	text []byte
 }
 
 // variable is the environment variable that makes Main run the tracer process. Its value is the path of the clock's
@@ -116,7 +128,7 @@ func New(file *os.File, path string) (*Clock, error) {
 		return nil, os.NewSyscallError("socketpair", err)
 	}
 	defer unix.Close(pair[1])
-	c := &Clock{page: shared, socket: os.NewFile(uintptr(pair[0]), "clock"), awaited: map[uint64]chan answer{}}
+	c := &Clock{page: shared, path: path, socket: os.NewFile(uintptr(pair[0]), "clock"), awaited: map[uint64]chan reply{}}
 	conn, err := net.FileConn(c.socket)
 	if err != nil {
 		return nil, errors.Join(err, c.socket.Close())
@@ -158,14 +170,14 @@ func (c *Clock) Close() error {
 func (c *Clock) Socket() *os.File { return c.socket }
 
 // Join makes the next program that the calling thread starts use the virtual clock behind socket. The thread needs
-// CAP_SYS_ADMIN, and must not be used for anything else afterwards.
-func Join(socket *os.File, role Role) error {
+// CAP_SYS_ADMIN, and must not be used for anything else afterwards. worker is the program's name, or empty for a server.
+func Join(socket *os.File, role Role, worker string) error {
 	result, resultEnd, err := os.Pipe()
 	if err != nil {
 		return err
 	}
 	defer result.Close()
-	request := encode(command{Kind: join, Role: role, Value: int64(unix.Gettid())})
+	request := append(encode(command{Kind: join, Role: role, Value: int64(unix.Gettid())}), worker...)
 	raw, err := socket.SyscallConn()
 	if err == nil {
 		_ = raw.Control(func(fd uintptr) {
@@ -192,7 +204,7 @@ func encode(message any) []byte {
 }
 
 // maxMessage is the size of the longest message, in bytes.
-const maxMessage = 1 << 10
+const maxMessage = 128 << 10
 
 func (c *Clock) receive() {
 	buffer := make([]byte, maxMessage)
@@ -214,7 +226,7 @@ func (c *Clock) receive() {
 		case a.ID == 0:
 			c.lost = append(c.lost, string(buffer[size:length]))
 		case c.awaited[a.ID] != nil:
-			c.awaited[a.ID] <- a
+			c.awaited[a.ID] <- reply{a, bytes.Clone(buffer[size:length])}
 			delete(c.awaited, a.ID)
 		}
 		c.mutex.Unlock()
@@ -225,8 +237,10 @@ func (c *Clock) receive() {
 }
 
 // send sends a command, and returns the channel for its response. The channel is closed if the tracer has exited.
-func (c *Clock) send(request command, fds ...int) <-chan answer {
-	answered := make(chan answer, 1)
+func (c *Clock) send(request command) <-chan reply { return c.sendWith(request, nil) }
+
+func (c *Clock) sendWith(request command, text []byte, fds ...int) <-chan reply {
+	answered := make(chan reply, 1)
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
 	if c.awaited == nil {
@@ -243,24 +257,26 @@ func (c *Clock) send(request command, fds ...int) <-chan answer {
 	if len(fds) > 0 {
 		rights = unix.UnixRights(fds...)
 	}
-	_, _, _ = c.control.WriteMsgUnix(encode(request), rights, nil) // if the tracer has ended, receive notices that
+	_, _, _ = c.control.WriteMsgUnix(append(encode(request), text...), rights, nil) // if the tracer has ended, receive notices that
 	return answered
 }
 
-// Reset prepares the clock for a new run: it sets the wall-clock date and restarts Elapsed. Monotonic time is not
-// reset. It returns the run's realtime.Work, whose state the tracer can observe. The caller must close it.
+// Reset prepares the clock for a new run: it sets the wall-clock date and restarts Elapsed. A server's monotonic
+// time runs on. It returns the run's realtime.Work, whose state the tracer can observe. The caller must close it.
 func (c *Clock) Reset(date time.Time) (*realtime.Work, error) {
 	work, err := realtime.NewWork(&c.page.changes)
 	if err != nil {
 		return nil, err
 	}
-	if _, ok := <-c.send(command{Kind: reset}, int(work.Events().Fd())); !ok {
+	began := c.page.monotonic.Load()
+	if _, ok := <-c.sendWith(command{Kind: reset, Value: began}, nil, int(work.Events().Fd())); !ok {
 		work.Close()
 		return nil, ErrEnded
 	}
 	c.mutex.Lock()
 	defer c.mutex.Unlock()
-	c.began, c.lost = c.page.monotonic.Load(), nil
+	c.began, c.lost = began, nil
+	c.page.shift.Store(int64(uptime) - began)
 	c.page.epoch.Store(date.UnixNano() - c.began)
 	return work, nil
 }
@@ -327,7 +343,7 @@ type Idle struct {
 }
 
 // Pending is a handle to a Move in progress.
-type Pending struct{ answered <-chan answer }
+type Pending struct{ answered <-chan reply }
 
 // Move starts advancing the clock as m specifies. It supersedes the previous move, whose Await then never succeeds.
 func (c *Clock) Move(m Move) Pending { return Pending{c.send(command{Kind: move, Move: m})} }

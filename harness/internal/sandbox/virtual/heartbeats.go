@@ -51,15 +51,16 @@ func (t *thread) enterTouch(r *registers) {
 }
 
 func (p *process) recordHeartbeat(fd int32, file fileID) {
-	p.heartbeats[fd] = heartbeat{file: file, date: p.page.read(unix.CLOCK_REALTIME), jumped: p.jumped}
+	p.heartbeats[fd] = heartbeat{file: file, date: p.now(unix.CLOCK_REALTIME), jumped: p.jumped}
 }
 
-// followCall handles a stop at either end of any system call, in a process that receives heartbeats.
+// followCall handles a stop at either end of any system call, which matters in a process that receives heartbeats.
 func (t *thread) followCall() {
-	var kind uint8 // the first field of struct ptrace_syscall_info
-	_ = ptrace(unix.PTRACE_GET_SYSCALL_INFO, t.tid, unsafe.Sizeof(kind), &kind)
-	if kind != unix.PTRACE_SYSCALL_INFO_ENTRY {
+	if t.stopKind() != unix.PTRACE_SYSCALL_INFO_ENTRY {
 		t.runOnce(&t.atInterrupt) // this stop replaces that of PTRACE_INTERRUPT: see ptrace(2)
+		return
+	}
+	if len(t.heartbeats) == 0 {
 		return
 	}
 	t.withRegisters(func(r *registers) {

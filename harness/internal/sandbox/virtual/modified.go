@@ -141,7 +141,7 @@ func (t *thread) enterSetTimes(r *registers) {
 		return
 	}
 	touch := func(folder int, path string) { // without atime, inotify(7) reports it as IN_MODIFY
-		now := unix.NsecToTimespec(t.page.read(unix.CLOCK_REALTIME))
+		now := unix.NsecToTimespec(t.now(unix.CLOCK_REALTIME))
 		_ = unix.UtimesNanoAt(folder, path, []unix.Timespec{{Nsec: unix.UTIME_OMIT}, now}, unix.AT_EMPTY_PATH)
 	}
 	if fd := int64(int32(*r.argument(0))); *r.argument(1) == 0 {
@@ -235,6 +235,6 @@ func (t *thread) stampRegularFile(fd int64) {
 // stamp takes the arguments of utimensat(2). Reading the clock advances it, so a later write has a later time. With both
 // times, inotify(7) reports only IN_ATTRIB: see watchers.go.
 func (t *thread) stamp(folder int, path string) {
-	now := unix.NsecToTimespec(t.page.read(unix.CLOCK_REALTIME))
+	now := unix.NsecToTimespec(t.now(unix.CLOCK_REALTIME))
 	_ = unix.UtimesNanoAt(folder, path, []unix.Timespec{now, now}, unix.AT_EMPTY_PATH)
 }

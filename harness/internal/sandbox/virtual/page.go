@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"debug/elf"
 	"encoding/binary"
+	"errors"
 	"os"
 	"strings"
 	"sync/atomic"
@@ -24,14 +25,19 @@ type page struct {
 	epoch     atomic.Int64  // the date, counted from 1970, at which monotonic was 0
 	changes   atomic.Uint64 // of the realtime.Work: see Reset
 	busy      atomic.Int64  // the last thread that the tracer found at work during the current move, or 0
+	shift     atomic.Int64  // what a worker's monotonic clocks add to monotonic: see uptime
 }
+
+// uptime is what a worker's monotonic clocks show when its run begins. That is the same in each run, since a restored process
+// remembers what they have shown. A server's must run on, as it outlives the run.
+const uptime = 10 * 24 * time.Hour
 
 // tick is added on every clock read, so that busy-wait loops terminate. It is about the real cost of a read, so
 // spinning can't make the clock outrun real time.
 const tick = 25 * time.Nanosecond
 
-// The layout of the virtual clock's shared-memory file: a copy of the vDSO, the page struct, then machineCode. It
-// supports memory pages of up to 64 KiB.
+// The layout of the virtual clock's shared-memory file: a copy of the vDSO, one for workers at workersVDSO, the page
+// struct, then machineCode. It supports memory pages of up to 64 KiB.
 const (
 	pageAt   = 64 << 10
 	codeAt   = pageAt + 4<<10
@@ -44,17 +50,20 @@ const virtualClocks, monotonicClocks = 0xbf3, 0x2d2
 
 func isVirtual(clockID uint64) bool { return virtualClocks>>uint32(clockID)&1 == 1 }
 
-// origin returns the value of the given clock at monotonic time 0.
-func (p *page) origin(clockID uint64) int64 {
-	if monotonicClocks>>uint32(clockID)&1 == 1 {
-		return 0
+// origin returns the value that the given clock has for a process at monotonic time 0.
+func (p *process) origin(clockID uint64) int64 {
+	switch {
+	case monotonicClocks>>uint32(clockID)&1 == 0:
+		return p.page.epoch.Load()
+	case p.role == Worker && workersVDSO != 0:
+		return p.page.shift.Load()
 	}
-	return p.epoch.Load()
+	return 0
 }
 
-// read returns a clock's value as the replacement vDSO would, for programs that make a system call instead.
-func (p *page) read(clockID uint64) int64 {
-	return p.monotonic.Add(p.tick) - p.tick + p.origin(clockID)
+// now returns a clock's value as the replacement vDSO would, for programs that make a system call instead.
+func (p *process) now(clockID uint64) int64 {
+	return p.page.monotonic.Add(p.page.tick) - p.page.tick + p.origin(clockID)
 }
 
 // raise advances the virtual monotonic time to the given value. It never moves the clock backwards.
@@ -83,7 +92,7 @@ func createPage(file *os.File) (*page, error) {
 	p.monotonic.Store(now.Nano())
 	p.epoch.Store(time.Now().UnixNano() - now.Nano())
 	copy(memory[codeAt:], machineCode)
-	if copyVDSO(memory[:pageAt]) != nil {
+	if errors.Join(copyVDSO(memory, 0, functions), copyVDSO(memory, workersVDSO, workersFunctions)) != nil {
 		clear(memory[:pageAt]) // programs then make a system call for each reading
 	}
 	return p, nil
@@ -92,8 +101,9 @@ func createPage(file *os.File) (*page, error) {
 // Entries of the auxiliary vector: see getauxval(3).
 const atIgnore, atVDSO = 1, 33
 
-// copyVDSO copies the kernel's vDSO, and points its symbols at machineCode.
-func copyVDSO(image []byte) error {
+// copyVDSO copies the kernel's vDSO to an offset of the clock's file, and points its symbols at functions in machineCode.
+func copyVDSO(content []byte, at uint64, functions map[string]uint64) error {
+	image := content[at:pageAt]
 	entries, err := unix.Auxv()
 	if err != nil {
 		return err
@@ -122,7 +132,7 @@ func copyVDSO(image []byte) error {
 	segments := unsafe.Slice((*elf.Prog64)(unsafe.Pointer(&image[header.Phoff])), header.Phnum)
 	for i := range segments {
 		if elf.ProgType(segments[i].Type) == elf.PT_LOAD {
-			segments[i].Filesz, segments[i].Memsz = fileSize, fileSize
+			segments[i].Filesz, segments[i].Memsz = fileSize-at, fileSize-at
 		}
 	}
 	symbols, err := file.DynamicSymbols() // without symbol 0
@@ -132,7 +142,7 @@ func copyVDSO(image []byte) error {
 	table := unsafe.Slice((*elf.Sym64)(unsafe.Pointer(&image[file.Section(".dynsym").Offset])), len(symbols)+1)[1:]
 	for i, symbol := range symbols {
 		if offset, ok := functions[strings.TrimPrefix(symbol.Name, "__vdso_")]; ok {
-			table[i].Value = codeAt + offset
+			table[i].Value = codeAt - at + offset
 		} else if elf.ST_TYPE(symbol.Info) == elf.STT_FUNC { // hide it: the program then makes a system call
 			table[i].Value, table[i].Shndx = 0, 0
 		}
@@ -179,7 +189,11 @@ func (t *thread) replaceVDSO(r *registers) {
 		r.prepareCall(instruction, number, arguments)
 		t.atExit = func(*registers) { t.atExit = then } // the first stop is the entry into the call
 	}
-	const here, noOffset = unix.AT_FDCWD & 0xffffffff, 0
+	const here = unix.AT_FDCWD & 0xffffffff
+	var offset uint64
+	if t.role == Worker {
+		offset = workersVDSO
+	}
 	path := r.stack() - 1<<10
 	t.write(path, append([]byte(t.path), 0))
 	call(r, func(r *registers) {
@@ -191,6 +205,6 @@ func (t *thread) replaceVDSO(r *registers) {
 				t.writeWords(at+8, uint64(r.result()))
 			}
 			call(r, func(r *registers) { *r = original }, unix.SYS_CLOSE, fd)
-		}, unix.SYS_MMAP, 0, fileSize, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_SHARED, fd, noOffset)
+		}, unix.SYS_MMAP, 0, fileSize-offset, unix.PROT_READ|unix.PROT_WRITE|unix.PROT_EXEC, unix.MAP_SHARED, fd, offset)
 	}, unix.SYS_OPENAT, here, path, unix.O_RDWR)
 }

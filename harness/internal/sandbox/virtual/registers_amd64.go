@@ -17,6 +17,8 @@ const (
 	sysPoll      = unix.SYS_POLL
 	sysSelect    = unix.SYS_SELECT
 	sysTime      = unix.SYS_TIME
+	sysFork      = unix.SYS_FORK
+	sysVfork     = unix.SYS_VFORK
 	sysCreat     = unix.SYS_CREAT
 	sysLink      = unix.SYS_LINK
 	sysLstat     = unix.SYS_LSTAT
@@ -57,10 +59,21 @@ const machineCode = "" +
 	// 0x7a date: call monotonic; add rax, [page.epoch]
 	"\xe8\xea\xff\xff\xff\x48\x03\x05\x8a\xef\xff\xff" +
 	// 0x86 split: rax, rdx = rax / 1e9, rax % 1e9; ret
-	"\x31\xd2\xb9\x00\xca\x9a\x3b\x48\xf7\xf1\xc3"
+	"\x31\xd2\xb9\x00\xca\x9a\x3b\x48\xf7\xf1\xc3" +
+	// 0x91 clock_gettime for workers
+	"\x83\xff\x0b\x77\x1b" + // cmp edi, 11; ja other
+	"\xb9\xd2\x02\x00\x00\x0f\xa3\xf9\x73\x11" + // mov ecx, monotonicClocks; bt ecx, edi; jnc other
+	"\xe8\xc4\xff\xff\xff\x48\x03\x05\x7c\xef\xff\xff" + // call monotonic; add rax, [page.shift]
+	"\xe9\x74\xff\xff\xff" + // jmp to the call of split in clock_gettime
+	"\xe9\x4a\xff\xff\xff" // other: jmp clock_gettime
 
 // functions contains the start of each function in machineCode.
 var functions = map[string]uint64{"clock_gettime": 0x00, "gettimeofday": 0x3c, "time": 0x5b}
+
+// workersVDSO is the offset of the vDSO for workers in the clock's file, and workersFunctions are its functions: see uptime.
+const workersVDSO = 32 << 10
+
+var workersFunctions = map[string]uint64{"clock_gettime": 0x91, "gettimeofday": 0x3c, "time": 0x5b}
 
 // registers holds the CPU registers of a thread that is stopped at a system call: see syscall(2).
 type registers struct{ unix.PtraceRegs }

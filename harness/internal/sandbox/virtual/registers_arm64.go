@@ -17,6 +17,8 @@ const (
 	sysPoll
 	sysSelect
 	sysTime
+	sysFork
+	sysVfork
 	sysCreat
 	sysLink
 	sysLstat
@@ -53,6 +55,11 @@ const machineCode = "" +
 
 // functions contains the start of each function in machineCode.
 var functions = map[string]uint64{"__kernel_clock_gettime": 0x00, "__kernel_gettimeofday": 0x1c}
+
+// No process is restored here, so workers have the same vDSO as servers: see uptime.
+const workersVDSO = 0
+
+var workersFunctions = functions
 
 // registers holds the CPU registers of a thread that is stopped at a system call: see syscall(2). The first argument
 // and the result share a register.

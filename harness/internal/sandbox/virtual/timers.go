@@ -38,6 +38,7 @@ func (tr *tracer) start(ti *timer, owner *thread, fire func(expirations int64)) 
 
 // expire fires a timer that is due. A periodic timer that missed several periods fires only once.
 func (ti *timer) expire(now int64) {
+	ti.countWake()
 	expirations := int64(1)
 	if ti.armed = ti.period > 0; ti.armed {
 		expirations += (now - ti.deadline) / ti.period
@@ -64,7 +65,7 @@ func (t *thread) left(ti *timer) int64 {
 func (t *thread) arm(ti *timer, value, period int64, absolute bool) {
 	t.start(ti, t, ti.fire)
 	if ti.armed, ti.period, ti.deadline = value > 0, period, ti.set+value; absolute {
-		ti.deadline = value - t.page.origin(ti.clockID)
+		ti.deadline = value - t.origin(ti.clockID)
 	}
 }
 

@@ -58,13 +58,13 @@ func (t *thread) enter(r *registers) {
 	first, second := *r.argument(0), *r.argument(1)
 	switch number := r.number(); number {
 	case unix.SYS_CLOCK_GETTIME:
-		t.writeTimes(second, nanos, t.page.read(first))
+		t.writeTimes(second, nanos, t.now(first))
 		r.answer(0)
 	case unix.SYS_GETTIMEOFDAY:
-		t.writeTimes(first, micros, t.page.read(unix.CLOCK_REALTIME))
+		t.writeTimes(first, micros, t.now(unix.CLOCK_REALTIME))
 		r.answer(0)
 	case sysTime:
-		seconds := t.page.read(unix.CLOCK_REALTIME) / 1e9
+		seconds := t.now(unix.CLOCK_REALTIME) / 1e9
 		t.writeWords(first, uint64(seconds))
 		r.answer(seconds)
 	case unix.SYS_SETSOCKOPT:
@@ -73,6 +73,8 @@ func (t *thread) enter(r *registers) {
 		t.getSocketTimeout(r)
 	case unix.SYS_FCNTL:
 		t.enterLock(r)
+	case unix.SYS_GETRANDOM:
+		t.enterRandom(r)
 	case unix.SYS_FCHMOD:
 		t.enterTouch(r)
 	case unix.SYS_UTIMENSAT:
@@ -133,7 +135,7 @@ func (t *thread) enterWait(r *registers) {
 	}
 	now := t.page.monotonic.Load()
 	if w.deadline = now + value; w.absolute {
-		w.deadline = value - t.page.origin(clockID)
+		w.deadline = value - t.origin(clockID)
 	}
 	isQueue := r.number() == unix.SYS_MQ_TIMEDSEND || r.number() == unix.SYS_MQ_TIMEDRECEIVE
 	switch {

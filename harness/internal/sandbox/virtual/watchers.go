@@ -40,7 +40,7 @@ func (t *thread) enterStat(r *registers) {
 		mtime, _ := t.readTime(address+uint64(modified), nanos)
 		ctime, _ := t.readTime(address+uint64(changed), nanos)
 		if mtime == ctime && mtime >= t.resetAt {
-			t.writeTimes(address+uint64(modified), nanos, t.page.read(unix.CLOCK_REALTIME))
+			t.writeTimes(address+uint64(modified), nanos, t.now(unix.CLOCK_REALTIME))
 		}
 	})
 }
