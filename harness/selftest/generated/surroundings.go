@@ -31,6 +31,11 @@ var surroundings = []surrounding{
 	{name: "migrations", data: []datum{ofOrder("remark text")}},
 	// When the lease of a call that hangs has expired, another thread finishes the job.
 	{name: "concurrency", designs: queueing, cures: "no-timeout"},
+	{name: "more-retries"},
+	{name: "full-pool"},
+	{name: "slow-polls"},
+	{name: "morning"},
+	{name: "ready", designs: queueing},
 }
 
 // Selection says which surroundings a program gets, of those that fit it.

@@ -20,14 +20,15 @@ func TestSurroundingsChangeNothingElse(t *testing.T) {
 }
 
 func TestSurroundingsThatFit(t *testing.T) {
+	const settings = " more-retries full-pool slow-polls morning"
 	for _, c := range []struct {
 		program Program
 		want    string
 	}{
-		{Program{Design: "worker", Bug: "no-key"}, "retries backlog poller long-job migrations concurrency"},
-		{Program{Design: "outbox"}, "retries backlog poller long-job migrations concurrency"},
-		{Program{Design: "worker", Bug: "no-timeout"}, "retries backlog poller long-job migrations"},
-		{Program{Design: "request"}, "retries backlog poller migrations"},
+		{Program{Design: "worker", Bug: "no-key"}, "retries backlog poller long-job migrations concurrency" + settings + " ready"},
+		{Program{Design: "outbox"}, "retries backlog poller long-job migrations concurrency" + settings + " ready"},
+		{Program{Design: "worker", Bug: "no-timeout"}, "retries backlog poller long-job migrations" + settings + " ready"},
+		{Program{Design: "request"}, "retries backlog poller migrations" + settings},
 	} {
 		if got := strings.Join(c.program.Surround(All).Correct().Surroundings, " "); got != c.want {
 			t.Errorf("%s: got %s, want %s", c.program, got, c.want)

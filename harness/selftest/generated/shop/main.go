@@ -102,6 +102,7 @@ func start(command string) error {
 		}
 	}
 	if command == "work" {
+		log.Print("working")
 		<-running.Done()
 		return nil
 	}
@@ -118,7 +119,7 @@ func every(pause time.Duration, do func() error) {
 			logError(do())
 			select {
 			case <-running.Done():
-			case <-time.After(pause):
+			case <-time.After(stretched(pause)):
 			}
 		}
 	})

@@ -34,6 +34,7 @@ func openDatabase() error {
 		return err
 	}
 	config.MaxConns = 16 // whoever holds a lock needs a second connection for the log, while others wait for that lock
+	config.MinConns = idleConnections()
 	db.via, err = pgxpool.NewWithConfig(context.Background(), config)
 	return err
 }

@@ -6,22 +6,38 @@ import (
 	"time"
 )
 
-// The backlog changes only the scenarios, so it has no code here.
+// The backlog and the morning change only the scenarios, so they have no code here.
 
-// withRetries repeats a failed call twice, with backoff, as the SDKs of providers do.
+// withRetries repeats a failed call with backoff, as the SDKs of providers do. Six retries take 31.5 s.
 func withRetries(attempt func() error) error {
-	err := attempt()
-	if !surrounding("retries") {
-		return err
+	retries := 0
+	if surrounding("more-retries") {
+		retries = 6
+	} else if surrounding("retries") {
+		retries = 2
 	}
-	for _, pause := range []time.Duration{500 * time.Millisecond, time.Second} {
-		if !isWorthRetrying(err) {
-			break
-		}
-		time.Sleep(pause)
+	err := attempt()
+	for done := 0; done < retries && isWorthRetrying(err); done++ {
+		time.Sleep(500 * time.Millisecond << done)
 		err = attempt()
 	}
 	return err
+}
+
+// idleConnections returns how many connections the pool opens before it needs them.
+func idleConnections() int32 {
+	if surrounding("full-pool") {
+		return 8
+	}
+	return 0
+}
+
+// stretched returns the pause of a loop. The factor is odd, so that the loops no longer meet at full minutes.
+func stretched(pause time.Duration) time.Duration {
+	if surrounding("slow-polls") {
+		return 7 * pause
+	}
+	return pause
 }
 
 func isWorthRetrying(err error) bool {
