@@ -115,6 +115,15 @@ func (g *gatedCall) noteOutcome(outcome history.Outcome, status int) {
 // received the request or the response has been sent.
 func (g *gatedCall) Release() { g.forwarded = true }
 
+// Linger implements fault.Lingerer.
+func (g *gatedCall) Linger(wait func(hasLeft func() bool)) {
+	g.decision.ReportApplied()
+	wait(g.isDisconnected)
+	if g.forwarded = !g.isDisconnected(); !g.forwarded {
+		g.noteOutcome(history.Blackholed, 0)
+	}
+}
+
 // Fail sends an HTTP status in place of the real reply. For a query, code is an SQLSTATE.
 func (g *gatedCall) Fail(code string) {
 	if g.op.Kind == history.Query {

@@ -13,6 +13,12 @@ type Target interface {
 	Connection
 }
 
+// Lingerer is a Target that can take its time.
+type Lingerer interface {
+	// Linger calls wait, and then releases the request, unless its sender has left meanwhile.
+	Linger(wait func(hasLeft func() bool))
+}
+
 // Connection injects faults that affect a whole connection. They need no breakpoint: a step can also break an idle
 // connection, such as one in a pool. That bypasses the gate: see fixture.Faults.Cut.
 type Connection interface {

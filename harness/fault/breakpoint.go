@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"sync"
@@ -37,6 +38,9 @@ type Address struct {
 	Statement string
 }
 
+// AfterFirstFault is the Address.Step of the last step of the first of two faults.
+const AfterFirstFault = math.MaxInt32
+
 // StreamPhase is what scenarios and output call the phase of an address that is InStream.
 const StreamPhase = "stream"
 
@@ -46,6 +50,9 @@ func (a Address) String() string {
 		a.Phase = StreamPhase
 	}
 	switch {
+	case a.Step == AfterFirstFault:
+		return fmt.Sprintf("%s %s#%d %s (%s)", a.WorkerID, a.Event, a.Nth, a.Phase,
+			strings.TrimSpace("from the first fault "+a.Statement+" "+a.Contains))
 	case a.Step > 0:
 		return fmt.Sprintf("%s %s#%d %s (%s)", a.WorkerID, a.Event, a.Nth, a.Phase,
 			strings.Join(strings.Fields(fmt.Sprint("from step ", a.Step, " ", a.Statement, " ", a.Contains)), " "))

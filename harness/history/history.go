@@ -146,6 +146,25 @@ type Step struct {
 	Text string `json:"text,omitempty"`
 	// Transactions maps each store to its last Effect.Transaction before a `mark` or `evict` step. It is nil for others.
 	Transactions map[string]int `json:"transactions,omitempty"`
+	// OfFault is 1 or 2 if the step belongs to the first or the second fault of a search. Lasted is then its length.
+	OfFault int           `json:"of_fault,omitempty"`
+	Lasted  time.Duration `json:"lasted,omitempty"`
+}
+
+// OfFault returns the history without the steps of the other fault of its run.
+func (h History) OfFault(number int) History {
+	h.Steps = slices.DeleteFunc(slices.Clone(h.Steps), func(s Step) bool { return s.OfFault != 0 && s.OfFault != number })
+	return h
+}
+
+// LastStepOfFault returns the last step that belongs to a fault, or the zero Step.
+func (h History) LastStepOfFault() Step {
+	for _, s := range slices.Backward(h.Steps) {
+		if s.OfFault != 0 {
+			return s
+		}
+	}
+	return Step{}
 }
 
 // Events returns the requests, replies and exits, in the order in which they happened.

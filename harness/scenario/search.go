@@ -27,6 +27,8 @@ type Search struct {
 	Every  Names         `key:"every" doc:"Tables, keys, services or calls whose loops get faults in every iteration, and not only in the first ones."`
 	Keys   Names         `key:"keys" doc:"The keys of Redis that the kind redis-data-loss deletes. * stands for any text. Default: all."`
 
+	Lasting time.Duration `key:"lasting" min:"1" doc:"How long an outage of a call or a store, or a slow service, lasts. Default: 5m."`
+
 	// invariants is the check of all invariants, which a search implies. It is only planned, which validates them.
 	invariants Step
 }
@@ -59,10 +61,24 @@ func (Search) StrictSchema(g *yaml.Generator) map[string]any {
 // Names reports whether the scenario asks for a kind of fault by its name.
 func (s *Search) Names(kind string) bool { return slices.Contains(s.Only.Values(), kind) }
 
+// LastsFor returns how long a lasting fault lasts. The default is typical of a failover or a bad deployment, and outlasts the
+// retries of an SDK.
+func (s *Search) LastsFor() time.Duration { return cmp.Or(s.Lasting, 5*time.Minute) }
+
+// Skips reports whether the scenario leaves out a kind of fault under `skip`.
+func (s *Search) Skips(kind string) bool {
+	return slices.ContainsFunc(s.Skip.Values(), func(name string) bool { return faultkind.Selects(name, kind) })
+}
+
+// SelectsTransient reports whether the search injects any transient kind.
+func (s *Search) SelectsTransient() bool {
+	return slices.ContainsFunc(faultkind.Table, func(k faultkind.Kind) bool { return faultkind.IsTransient(k.Name) && s.Selects(k.Name) })
+}
+
 // Selects reports whether the search injects a kind of fault.
 func (s *Search) Selects(kind string) bool {
 	selects := func(name string) bool { return faultkind.Selects(name, kind) }
-	if slices.ContainsFunc(s.Skip.Values(), selects) {
+	if s.Skips(kind) {
 		return false
 	}
 	if len(s.Only) == 0 {
@@ -153,14 +169,16 @@ func (p *Plan) validateKind(kind yaml.Text) {
 
 // InjectedFault describes the fault of a run, for the table `fault` of a check that queries the run.
 type InjectedFault struct {
-	Kind string
+	// Number is 1 for the first fault of the run, and 2 for the second.
+	Number int
+	Kind   string
 	// Worker, Event and Phase are those of the fault's breakpoint, and empty if it has none.
 	Worker, Event, Phase string
 }
 
 // AddFault records the fault of an `inject` step.
 func (p *Plan) AddFault(fault InjectedFault) {
-	isSame := func(other InjectedFault) bool { return other.Kind == fault.Kind }
+	isSame := func(other InjectedFault) bool { return other.Number == fault.Number }
 	if at := slices.IndexFunc(p.result.faults, isSame); at < 0 {
 		p.result.faults = append(p.result.faults, fault)
 	} else if fault.Event != "" { // one fault may take several steps
@@ -168,7 +186,7 @@ func (p *Plan) AddFault(fault InjectedFault) {
 	}
 }
 
-// InjectedFaults returns the faults of the `inject` steps, one of each kind.
+// InjectedFaults returns the faults of the `inject` steps.
 func (s *Scenario) InjectedFaults() []InjectedFault { return s.planned.faults }
 
 // PlanInjected plans the steps of an `inject` step. They may run in the middle of an earlier step, so each worker

@@ -49,6 +49,7 @@ const (
 	AbandonedFlow        = "abandoned-flow"
 	WebhookDuringRequest = "webhook-during-request"
 	RedisDataLoss        = "redis-data-loss"
+	LostCommits          = "lost-commits"
 	ReplicaLag           = "replica-lag"
 	DeclinedPayment      = "declined-payment"
 	BuyerNeverReturns    = "buyer-never-returns"
@@ -87,19 +88,19 @@ var Table = []Kind{
 	{"crashes", SIGTERM, LosesLater, "The process gets SIGTERM, and SIGKILL after its grace period"},
 
 	{"errors", ServiceError, LosesNothing, "One call is rejected with a transient error, such as HTTP 503 or 429"},
-	{"errors", CallOutage, LosesNothing, "A call is rejected for 30 s, which outlasts the retries of an SDK"},
+	{"errors", CallOutage, LosesNothing, "A call fails in the same way for five minutes, which outlasts the retries of an SDK"},
 	{"errors", MalformedReply, LosesOnce, "The reply is an HTML page, or a stream without its last events"},
 	{"errors", StoreError, LosesOnce, "One statement fails, as at a deadlock or a lock timeout"},
-	{"errors", StoreOutage, RefusesWrites, "A store is down, or read-only, for 5 minutes"},
+	{"errors", StoreOutage, RefusesWrites, "A store is down, or read-only, for five minutes"},
 	{"errors", BrokerRestart, LosesLater, "A broker restarts, and loses the queues and messages that are not durable"},
 
 	{"network", LostReply, LosesOnce, "A call or a commit succeeds, but the program gets a reset or HTTP 504"},
-	{"network", NoReply, LosesOnce, "A call succeeds, but its connection stays open and silent"},
+	{"network", NoReply, LosesOnce, "The connection of a call stays open and silent, whether or not the call has succeeded"},
 	{"network", ConnectionReset, LosesOnce, "The connection breaks before a call or a commit arrives"},
 	{"network", ClientDisconnect, LosesLater, "The client of a request disconnects, or times out"},
 	{"network", IdleDisconnect, LosesLater, "A store closes its idle connections"},
 
-	{"delays", Delay, LosesNothing, "A call, a write or the webhooks are late, and then succeed"},
+	{"delays", Delay, LosesNothing, "A call, a write or the webhooks are late, or a service is slow for five minutes"},
 	{"delays", SlowJob, LosesOnce, "A job outlasts its lease while its process keeps running, and a second worker gets it"},
 	{"delays", LockExpiry, LosesLater, "A request outlasts its lock, and a duplicate arrives"},
 	{"delays", Pause, LosesLater, "A worker stalls until a second worker has its job or its partition"},
@@ -120,6 +121,7 @@ var Table = []Kind{
 	{"", AbandonedFlow, LosesNothing, "The client stops between two of its requests"},
 	{"", WebhookDuringRequest, LosesNothing, "A webhook of your steps arrives while the request before it is still running"},
 	{"", RedisDataLoss, LosesLater, "Redis loses its keys"},
+	{"", LostCommits, LosesLater, "The database forgets its last commits, as after a failover or a restore"},
 	{"", ReplicaLag, LosesNothing, "Reads at a replica are stale for 30 s"},
 	{"", DeclinedPayment, LosesNothing, "The card is declined, or the buyer does not pay"},
 	{"", BuyerNeverReturns, LosesNothing, "The buyer pays, and never returns to the shop"},

@@ -43,9 +43,18 @@ func (f Fault) Point() string {
 	return f.Program + ", at " + f.Place
 }
 
+// After stands between the name of a run's second fault and that of its first.
+const After = "; after "
+
+// Second returns the name without the fault that precedes this one in its run.
+func (f Fault) Second() Fault {
+	f.Variation, _, _ = strings.Cut(f.Variation, After)
+	return f
+}
+
 // After returns the fault that precedes this one in its run, or false if it is the only one.
 func (f Fault) After() (first Fault, follows bool) {
-	_, name, follows := strings.Cut(f.Variation, "; after ")
+	_, name, follows := strings.Cut(f.Variation, After)
 	return ParseFault(name), follows
 }
 
@@ -58,7 +67,7 @@ func (f Fault) Verb() string {
 // qualifiers matches the end of a place, which names no data: the value that a column gets, and what tells the point from
 // similar ones. A state such as "→ refunds" may well be spelled like a table.
 var qualifiers = regexp.MustCompile(
-	`( → \S+)?( in \S+)?( after restart \d+)?( for update| using \S+)?( \(\d+\w\w time\))?( in step \d+(, side \d+)?)?$`)
+	`( → \S+)?( in \S+)?( at start-up)?( after restart \d+)?( for update| using \S+)?( \(\d+\w\w time\))?( in step \d+(, side \d+)?)?$`)
 
 // IsAtAny reports whether the place names one of some tables, keys or services.
 func (f Fault) IsAtAny(data []string) bool {

@@ -264,7 +264,7 @@ func inUTC(value any) any {
 	return row
 }
 
-var fault = table{"fault", "A row for each injected fault. A fault during a compensation is the second.", []column{
+var fault = table{"fault", "A row for each injected fault. A run has two if the second is in the recovery from the first.", []column{
 	{"kind", text, "such as `pause`"},
 	{"worker", text, "of its breakpoint, if it has one"},
 	{"event", text, ""},
@@ -274,7 +274,7 @@ var fault = table{"fault", "A row for each injected fault. A fault during a comp
 }, func(r Run) (rows [][]any) {
 	for _, f := range r.Faults {
 		worker := orNull(r.ownName(f.Worker))
-		rows = append(rows, []any{f.Kind, worker, orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History)})
+		rows = append(rows, []any{f.Kind, worker, orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History.OfFault(f.Number))})
 	}
 	return rows
 }}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"lostreply/harness/fault"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/runner/fixture"
 	"lostreply/harness/internal/runner/step"
@@ -49,8 +50,17 @@ func (e *execution) armInjections(ctx context.Context) {
 func (e *execution) inject(ctx context.Context, inject *step.Inject) error {
 	e.fx.Supervisor.Begin()
 	e.fx.WorkTime = inject.Work
-	if !e.runSteps(ctx, inject.Steps, injecting) {
-		return errStopped
+	for i, s := range inject.Steps {
+		if inject.IsFollowed && i == len(inject.Steps)-1 {
+			e.fx.Faults.BeginStep(fault.AfterFirstFault)
+		}
+		at, began := len(e.result.History.Steps), e.fx.Time.Elapsed()
+		isDone := e.runSteps(ctx, []scenario.Step{s}, injecting)
+		described := &e.result.History.Steps[at]
+		described.OfFault, described.Lasted = inject.Number(), e.fx.Time.Elapsed()-began
+		if !isDone {
+			return errStopped
+		}
 	}
 	e.fx.Supervisor.FaultEnd = e.fx.Time.Elapsed() + e.fx.Outages.Left()
 	return nil

@@ -12,7 +12,8 @@ import (
 
 // givingUpAdvice is for a failure that needs a program's retries to run out.
 const givingUpAdvice = "the call failed for longer than an SDK retries by default. If giving up is right then, add that " +
-	"outcome to the checks, with `any`: docs/guides/SYSTEM.md#adjust-the-draft"
+	"outcome to the checks, with `any`: docs/guides/SYSTEM.md#adjust-the-draft. If your design claims to survive only a shorter " +
+	"outage, say so, as in `faults: {lasting: 30s}`"
 
 // adviceFor returns advice that applies to all trials of a failure, or "".
 func adviceFor(trials []*Trial, example *Trial) string {

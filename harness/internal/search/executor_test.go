@@ -41,6 +41,8 @@ type scripted struct {
 	outcomes outcomes
 	// moment is what the probe finds before each change.
 	moment step.Moment
+	// sweepsAfter has the names of the runs in which the worker also makes a write that the baseline lacks.
+	sweepsAfter []string
 	// skipped, changed and cache are the results of WhySkipped, WhatChanged and CacheDir.
 	skipped, changed, cache string
 
@@ -114,13 +116,10 @@ func nameOfRun(s *scenario.Scenario) string {
 		}
 		parts = append(parts, name)
 	}
-	if len(parts) > 0 && settleOf(s).NeedOf == nil {
-		return "planning"
-	}
 	return cmp.Or(strings.Join(slices.Compact(parts), "+"), "baseline")
 }
 
-func historyOf(s *scenario.Scenario) history.History {
+func historyOf(s *scenario.Scenario, sweeps bool) history.History {
 	b, isRejected := historytest.New(), false
 	b.Seed("jobs", 1, historytest.Fields{"state": "new"})
 	for _, each := range s.Steps {
@@ -139,6 +138,9 @@ func historyOf(s *scenario.Scenario) history.History {
 		} else {
 			w.Call("push.send", "", nil)
 			w.Update("jobs", 1, historytest.Fields{"state": "sent_" + w.Worker})
+		}
+		if sweeps {
+			w.Update("jobs", 1, historytest.Fields{"state": "swept"})
 		}
 		w.Exit(0)
 	}
@@ -188,7 +190,7 @@ func (e *scripted) runAs(ctx context.Context, name string, s *scenario.Scenario)
 			entry.Line = line
 		}
 	}
-	result := report.Result{Entries: []report.Entry{entry}, History: historyOf(s)}
+	result := report.Result{Entries: []report.Entry{entry}, History: historyOf(s, slices.Contains(e.sweepsAfter, name))}
 	result.Judge()
 	return result
 }

@@ -34,7 +34,7 @@ func (x *search) explainShown(ctx context.Context) report.Result {
 		return first
 	}
 	if !x.state.passesWithoutFault() {
-		told := x.storyOf(faultRun{Result: x.baseline}, nil)
+		told := x.storyOf(attempt{Result: x.baseline}, nil)
 		first.Reproduction = &report.Reproduction{Story: told.Lines}
 		if x.state.Baseline.Outcome == report.FaultFailed {
 			x.state.Notes = append(x.notesOnClock(told, x.baseline.History), x.state.Notes...)
@@ -121,6 +121,7 @@ func (x *search) print(f plan.Planned) string {
 	s.Variant, s.Matrix, s.Tags = yaml.Text{}, yaml.Map[[]yaml.Value]{}, nil
 	// Beside transient, a named kind stays in a quick search.
 	faults := scenario.Search{Only: scenario.Names{{Value: faultkind.Transient}}, Since: s.Faults.Since, Every: s.Faults.Every}
+	faults.Lasting = s.Faults.Lasting
 	for _, each := range f.WithEarlier() {
 		faults.Only = append(faults.Only, yaml.Text{Value: each.Kind})
 		faults.Points = append(faults.Points, yaml.Text{Value: each.Name().String()})

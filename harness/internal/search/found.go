@@ -35,19 +35,19 @@ func (x *search) announce(t *Trial) {
 }
 
 // failFast applies Options.FailFast to a run of a trial.
-func (r *Runner) failFast(s *State, t *Trial, run Run) {
+func (r *Runner) failFast(s *State, t *Trial, run Judgment) {
 	if r.options.FailFast && s.failsUnexpectedly(t, run) {
 		r.stop()
 	}
 }
 
-func (s *State) failsUnexpectedly(t *Trial, run Run) bool {
+func (s *State) failsUnexpectedly(t *Trial, run Judgment) bool {
 	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return s.isUnexpected(t, f) })
 }
 
 // runInTurn injects the fault that has a place in the order of runs. Options.FailFast cancels it, unless the failure is
 // that of a later fault of this search. Otherwise the machine's load would decide which failure is the first.
-func (x *search) runInTurn(ctx context.Context, t *Trial, turn int) (faultRun, Run) {
+func (x *search) runInTurn(ctx context.Context, t *Trial, turn int) (attempt, Judgment) {
 	looking, cancel := context.WithCancel(ctx)
 	defer cancel()
 	defer context.AfterFunc(x.stopped, func() {

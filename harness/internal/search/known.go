@@ -23,9 +23,11 @@ func (t *Trial) fault() string {
 	return t.Name.String()
 }
 
-// owns reports whether an entry is about the trial's fault, perhaps under the name that it had before it moved.
+// owns reports whether an entry is about the trial's fault, perhaps under the name that it had before it moved. A pair
+// goes by its second fault, since a change of the code may let another one show that work first.
 func (t *Trial) owns(e known.Entry) bool {
-	return e.Fault == t.fault() || slices.Contains(t.MovedFrom, e.Fault)
+	_, isPair := t.Name.After()
+	return e.Fault == t.fault() || isPair && known.ParseFault(e.Fault).Second() == t.Name.Second() || slices.Contains(t.MovedFrom, e.Fault)
 }
 
 // entriesFor returns the known entries that cover a failure of a trial or of the baseline. What still fails without any
@@ -46,13 +48,13 @@ func (s *State) isOfBaseline(e known.Entry) bool {
 
 // failsThroughFault reports whether a run has a failure that is not known without any fault. Only such a failure shows
 // that its fault has had an effect.
-func (s *State) failsThroughFault(run Run) bool {
+func (s *State) failsThroughFault(run Judgment) bool {
 	usual := items.Filter(s.Known, s.isOfBaseline)
 	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return !slices.ContainsFunc(usual, f.is) })
 }
 
 // holdsUnderFault reports whether a run has passed, apart from the failures that are known without a fault.
-func (s *State) holdsUnderFault(run Run) bool {
+func (s *State) holdsUnderFault(run Judgment) bool {
 	return run.Outcome == report.FaultPassed || run.Outcome == report.FaultFailed && !s.failsThroughFault(run)
 }
 
@@ -60,7 +62,7 @@ func (s *State) holdsUnderFault(run Run) bool {
 func (f Failure) is(e known.Entry) bool { return f.Check == e.Check && f.Value.Matches(e) }
 
 // hasNewFailure reports whether a run of a trial has a failure that is not known.
-func (s *State) hasNewFailure(t *Trial, run Run) bool {
+func (s *State) hasNewFailure(t *Trial, run Judgment) bool {
 	return slices.ContainsFunc(run.Failures, func(f Failure) bool { return len(s.entriesFor(t, f)) == 0 })
 }
 
@@ -132,12 +134,13 @@ func (s *State) staleEntries() []known.Entry {
 		len(s.with(report.FaultInconclusive, report.FaultNotInjected)) == 0
 	trials := append([]*Trial{&s.Baseline}, s.Trials...)
 	return items.Filter(s.Known, func(e known.Entry) bool {
-		at := slices.IndexFunc(trials, func(t *Trial) bool { return t.owns(e) })
-		if at < 0 {
-			return hasWholePlan
+		owners := items.Filter(trials, func(t *Trial) bool { return t.owns(e) })
+		if _, isPair := known.ParseFault(e.Fault).After(); len(owners) == 0 {
+			return hasWholePlan && !(isPair && s.IsQuick) // another first fault may lead to it now
 		}
 		// Without exact timers, a run may not have got as far as that failure.
-		return trials[at].isFinal() && !trials[at].LacksTimers && !trials[at].has(e) && !e.IsFlaky
+		mayHaveIt := func(t *Trial) bool { return !t.isFinal() || t.LacksTimers || t.has(e) }
+		return !slices.ContainsFunc(owners, mayHaveIt) && !e.IsFlaky
 	})
 }
 

@@ -21,7 +21,7 @@ func movedState(faults []string, trials ...string) *State {
 		name := known.ParseFault(parts[0])
 		t := &Trial{
 			ID: each, Name: name, Kind: kindOf(known.Entry{Fault: parts[0]}),
-			Names: []string{name.Place}, AllData: strings.Fields(parts[1]), Run: runOf(parts[2]),
+			Names: []string{name.Place}, AllData: strings.Fields(parts[1]), Judgment: runOf(parts[2]),
 		}
 		for _, other := range parts[3:] {
 			t.OtherNames = append(t.OtherNames, known.ParseFault(other))
@@ -207,7 +207,7 @@ func TestAKnownFaultThatIsLeftOutIsNotFixed(t *testing.T) {
 
 func TestAKnownFaultAtThisMonthsPartitionFollowsTheMonth(t *testing.T) {
 	const written, planned = "crash-after-commit: w, at insert events_2027_01", "crash-after-commit: w, at insert events_2028_06"
-	trial := &Trial{Kind: "crash", Name: known.ParseFault(planned), Run: Run{Outcome: report.FaultPassed}}
+	trial := &Trial{Kind: "crash", Name: known.ParseFault(planned), Judgment: Judgment{Outcome: report.FaultPassed}}
 	s := &State{Known: []known.Entry{{Check: "events", Was: "2", Fault: written}}, Trials: []*Trial{trial}, CanAccept: true}
 	s.Header.Day = "2028-06-06"
 	s.followKnown(s.Trials)

@@ -6,23 +6,28 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/report"
 	"lostreply/harness/internal/search/plan"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file reports the faults that were not injected, with the line that leaves them out.
 
 // Selection is the scenario's key `faults`: see scenario.Search.
-type Selection struct{ Only, Skip, Since, At, NotAt, Every, Keys []string }
+type Selection struct {
+	Only, Skip, Since, At, NotAt, Every, Keys []string
+	Lasting                                   time.Duration
+}
 
 func selectionOf(s *scenario.Search) Selection {
 	return Selection{
 		Only: s.Only.Values(), Skip: s.Skip.Values(), Since: strings.Fields(s.Since.Value),
-		At: s.Points.Values(), NotAt: s.NotAt.Values(), Every: s.Every.Values(), Keys: s.Keys.Values(),
+		At: s.Points.Values(), NotAt: s.NotAt.Values(), Every: s.Every.Values(), Keys: s.Keys.Values(), Lasting: s.Lasting,
 	}
 }
 
@@ -43,6 +48,9 @@ func (s Selection) String() string {
 	}
 	if len(s.Since) > 0 {
 		keys = append(keys, "since: "+inFlow(strings.Join(s.Since, " ")))
+	}
+	if s.Lasting > 0 {
+		keys = append(keys, "lasting: "+yaml.DurationText(s.Lasting))
 	}
 	return "faults: {" + strings.Join(keys, ", ") + "}"
 }

@@ -22,7 +22,7 @@ func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.R
 		return result
 	}
 	state := r.stateOf(s, result)
-	r.failFast(state, &state.Baseline, state.Baseline.Run)
+	r.failFast(state, &state.Baseline, state.Baseline.Judgment)
 	state.applyKnown(&result)
 	runner.ExpectedFailuresOf(s).Invert(&result)
 	result.Judge()
@@ -36,7 +36,7 @@ func (r *Runner) runOrdinary(ctx context.Context, s *scenario.Scenario) report.R
 func (r *Runner) stateOf(s *scenario.Scenario, result report.Result) *State {
 	state := r.newState(s, slices.Concat(s.Steps, s.Expect))
 	state.Start = result.History.Start
-	state.Baseline.Run = state.judge(result.Entries, 0, plan.Review{})
+	state.Baseline.Judgment = state.judge(result.Entries, 0, plan.Review{})
 	return state
 }
 

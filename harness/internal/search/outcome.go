@@ -19,7 +19,7 @@ import (
 
 // judge returns the outcome of a run, given its entries and what its history shows about its fault. Only the checks
 // from the index firstCheck on can fail it.
-func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review) Run {
+func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review) Judgment {
 	run, problems := s.collect(entries, firstCheck)
 	isOfResponses := func(f Failure) bool { return f.Entry.Line.IsOfResponses }
 	shorterHold := review.ShorterHold
@@ -32,7 +32,7 @@ func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review
 	trouble := items.Without(problems, func(e report.Entry) bool { return errors.Is(e.Err, runner.ErrNotInjected) })
 	switch {
 	case len(trouble) > 0: // for example, a call without a fake is refused, which may have caused every failure
-		return Run{Outcome: report.FaultInconclusive, Problem: trouble[0]}
+		return Judgment{Outcome: report.FaultInconclusive, Problem: trouble[0]}
 	case len(problems) > 0:
 		run = notInjected(problems[0], review)
 	case s.failsThroughFault(run):
@@ -53,7 +53,7 @@ func (s *State) judge(entries []report.Entry, firstCheck int, review plan.Review
 }
 
 // collect returns what the checks of a run say, without an outcome, and the entries that keep it from having a verdict.
-func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, problems []report.Entry) {
+func (s *State) collect(entries []report.Entry, firstCheck int) (run Judgment, problems []report.Entry) {
 	ids := s.lineIDs(entries)
 	for i, id := range ids {
 		entry := entries[i]
@@ -75,24 +75,24 @@ func (s *State) collect(entries []report.Entry, firstCheck int) (run Run, proble
 }
 
 // notInjected returns the outcome of a run in which a step of the fault could not be executed.
-func notInjected(problem report.Entry, review plan.Review) Run {
+func notInjected(problem report.Entry, review plan.Review) Judgment {
 	switch {
 	case errors.Is(problem.Err, step.ErrNoSuchMessages), errors.Is(problem.Err, step.ErrNoConnections),
 		errors.Is(problem.Err, step.ErrNoKeys):
-		return Run{Outcome: report.FaultImpossible, Problem: problem}
+		return Judgment{Outcome: report.FaultImpossible, Problem: problem}
 	case review.Unreachable != "":
 		return without(report.FaultImpossible, review.Unreachable)
 	}
-	return Run{Outcome: report.FaultNotInjected, Problem: problem}
+	return Judgment{Outcome: report.FaultNotInjected, Problem: problem}
 }
 
 // without returns the outcome of a fault that has had no effect.
-func without(outcome report.FaultOutcome, why string) Run {
-	return Run{Outcome: outcome, Problem: report.Entry{Kind: report.Note, Text: why}}
+func without(outcome report.FaultOutcome, why string) Judgment {
+	return Judgment{Outcome: outcome, Problem: report.Entry{Kind: report.Note, Text: why}}
 }
 
 // outcomeOf judges the result of a run, which still has its secrets.
-func (x *search) outcomeOf(result report.Result, firstCheck int, review plan.Review) Run {
+func (x *search) outcomeOf(result report.Result, firstCheck int, review plan.Review) Judgment {
 	if result.Skipped != "" {
 		return without(report.FaultNotInjected, result.Skipped)
 	}

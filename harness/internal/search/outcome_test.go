@@ -3,7 +3,6 @@ package search
 import (
 	"encoding/json"
 	"errors"
-	"reflect"
 	"strings"
 	"testing"
 	"time"
@@ -130,24 +129,8 @@ func TestWhatContinueKeeps(t *testing.T) {
 		report.FaultPassed: true, report.FaultFailed: true, report.FaultImpossible: true,
 		report.FaultInconclusive: false, report.FaultNotInjected: false, report.FaultNotRun: false, "": false,
 	} {
-		if got := (Run{Outcome: outcome}).isFinal(); got != want {
+		if got := (Judgment{Outcome: outcome}).isFinal(); got != want {
 			t.Errorf("%q: got %t, want %t", outcome, got, want)
-		}
-	}
-}
-
-func TestAPlanningRunThatDidNotPassCounts(t *testing.T) {
-	s := stateOf([]string{"refused p [known]"}, "refused p [known]", "refused p [new]", "refused p passed",
-		"refused p not injected", "refused p impossible", "refused p not run")
-	const isKnown, isNew, passed, missed, impossible, notRun = 0, 1, 2, 3, 4, 5
-	for _, row := range []struct{ own, planning, want int }{
-		{passed, isNew, isNew}, {passed, isKnown, isKnown}, {passed, missed, missed}, {isKnown, isNew, isNew},
-		{missed, isNew, isNew}, {isNew, isKnown, isNew}, {isKnown, missed, isKnown}, {passed, impossible, passed},
-		{notRun, isNew, isNew}, {notRun, isKnown, notRun},
-	} {
-		got, _ := s.withPlanningRun(s.Trials[0], s.Trials[row.own].Run, s.Trials[row.planning].Run)
-		if want := s.Trials[row.want].Run; !reflect.DeepEqual(got, want) {
-			t.Errorf("run %d after the planning run %d:\n got %+v\nwant %+v", row.own, row.planning, got, want)
 		}
 	}
 }

@@ -41,7 +41,7 @@ func (r *Runner) Repeat(ctx context.Context, s *scenario.Scenario, seen []known.
 	progress := Progress{Total: len(faults)}
 	for i, fault := range faults {
 		running.Go(func() {
-			results[i] = repeatFault(byFault[fault], isFlaky, func() Run { return again(fault) })
+			results[i] = repeatFault(byFault[fault], isFlaky, func() Judgment { return again(fault) })
 			mutex.Lock()
 			defer mutex.Unlock()
 			progress.Done++
@@ -64,11 +64,12 @@ func (r *Runner) Repeat(ctx context.Context, s *scenario.Scenario, seen []known.
 }
 
 // repeater returns a function that runs a scenario with one of the given faults, named as in known.Entry.
-func (r *Runner) repeater(ctx context.Context, s *scenario.Scenario, faults []string) func(fault string) Run {
+func (r *Runner) repeater(ctx context.Context, s *scenario.Scenario, faults []string) func(fault string) Judgment {
 	if s.Faults == nil {
-		return func(string) Run { return r.stateOf(s, r.runOnce(ctx, s, runner.Hooks{})).Baseline.Run }
+		return func(string) Judgment { return r.stateOf(s, r.runOnce(ctx, s, runner.Hooks{})).Baseline.Judgment }
 	}
 	x := r.newSearch(s)
+	x.wanted = faults
 	if slices.ContainsFunc(faults, func(fault string) bool { return fault != known.WithoutFault }) {
 		x.report(Progress{})
 		x.runWithoutFault(ctx)
@@ -76,11 +77,11 @@ func (r *Runner) repeater(ctx context.Context, s *scenario.Scenario, faults []st
 			x.plan(ctx, x.workload)
 		}
 	}
-	return func(fault string) Run {
+	return func(fault string) Judgment {
 		if fault == known.WithoutFault {
 			own := r.newSearch(s)
 			own.runWithoutFault(ctx)
-			return own.state.Baseline.Run
+			return own.state.Baseline.Judgment
 		}
 		at := slices.IndexFunc(x.state.Trials, func(t *Trial) bool { return t.fault() == fault })
 		switch {
@@ -97,13 +98,13 @@ func (r *Runner) repeater(ctx context.Context, s *scenario.Scenario, faults []st
 
 // repeatFault compares the failures of one fault with those of further runs, which again makes. If two runs have different
 // values, a third tells a generated one from a state or an amount.
-func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result Repeated) {
+func repeatFault(seen []known.Addition, isFlaky bool, again func() Judgment) (result Repeated) {
 	const mostRepeats = 2
-	var first, last Run
+	var first, last Judgment
 	for _, each := range seen {
 		first.Failures = append(first.Failures, Failure{Check: each.Check, Value: each.Value()})
 	}
-	runs := []Run{first}
+	runs := []Judgment{first}
 	for range mostRepeats {
 		last = again()
 		if last.isFinal() { // a run without a verdict does not show that a failure is flaky
@@ -117,7 +118,7 @@ func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result 
 	for _, each := range seen {
 		entries := items.Filter(entriesOf(runs), func(e known.Entry) bool { return e.Check == each.Check })
 		recurs := slices.ContainsFunc(entries, func(e known.Entry) bool {
-			return each.Value().Matches(e) && slices.ContainsFunc(runs[1:], func(r Run) bool { return r.has(e) })
+			return each.Value().Matches(e) && slices.ContainsFunc(runs[1:], func(r Judgment) bool { return r.has(e) })
 		})
 		if !recurs && (!isFlaky || each.LacksTimers) {
 			each.IsRefused = true
@@ -134,7 +135,7 @@ func repeatFault(seen []known.Addition, isFlaky bool, again func() Run) (result 
 }
 
 // refusal says why a failure is not accepted, given the last repeat of its fault.
-func refusal(seen known.Addition, last Run) string {
+func refusal(seen known.Addition, last Judgment) string {
 	text := fmt.Sprintf("not accepted: %s was %s (%s), but ", seen.Check, check.Shorten(seen.Was), seen.Fault)
 	values := last.valuesOf(seen.Check)
 	switch {
@@ -152,7 +153,7 @@ func refusal(seen known.Addition, last Run) string {
 }
 
 // entriesOf returns the Check, Was, Day and IsFlaky of the different failures in several runs of one fault.
-func entriesOf(runs []Run) (all []known.Entry) {
+func entriesOf(runs []Judgment) (all []known.Entry) {
 	for i, run := range runs {
 		for _, f := range run.Failures {
 			if slices.ContainsFunc(all, f.is) {
@@ -165,7 +166,7 @@ func entriesOf(runs []Run) (all []known.Entry) {
 				}
 			}
 			entry := known.Entry{Check: f.Check, Was: f.Value.Masked(others), Day: f.Value.Day}
-			entry.IsFlaky = slices.ContainsFunc(runs, func(r Run) bool { return !r.has(entry) })
+			entry.IsFlaky = slices.ContainsFunc(runs, func(r Judgment) bool { return !r.has(entry) })
 			all = append(all, entry)
 		}
 	}
@@ -173,7 +174,7 @@ func entriesOf(runs []Run) (all []known.Entry) {
 }
 
 // valuesOf returns the values with which a check has failed in the run.
-func (r Run) valuesOf(check string) (values []known.Value) {
+func (r Judgment) valuesOf(check string) (values []known.Value) {
 	for _, f := range r.Failures {
 		if f.Check == check {
 			values = append(values, f.Value)
@@ -183,6 +184,6 @@ func (r Run) valuesOf(check string) (values []known.Value) {
 }
 
 // has reports whether the run has a failure with the check and the value of an entry.
-func (r Run) has(e known.Entry) bool {
+func (r Judgment) has(e known.Entry) bool {
 	return slices.ContainsFunc(r.Failures, func(f Failure) bool { return f.is(e) })
 }

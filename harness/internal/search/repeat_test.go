@@ -30,7 +30,7 @@ func TestRepeats(t *testing.T) {
 		{runs: "[2] passed passed", isFlaky: true, lacksTimers: true, want: "holds in its repeat, which has had exact timers"},
 	} {
 		left := strings.Fields(row.runs)
-		next := func() Run {
+		next := func() Judgment {
 			run := runOf(left[0])
 			for i := range run.Failures {
 				run.Failures[i].Value = known.ValueOf(left[0], false, time.Time{}, "")

@@ -22,7 +22,7 @@ func (s *State) Result() report.Result {
 	result.Entries, result.Known = s.judgedEntries(), s.changes()
 	result.Search = &report.Search{
 		Horizon: s.Horizon, Faults: s.faults(s.Trials), LeftOut: s.leftOut(), Omitted: s.Omitted,
-		IsQuick: s.IsQuick, Quick: s.Quick, Total: s.Total,
+		IsQuick: s.IsQuick, Quick: s.Quick, Total: s.Total + s.Pairs,
 	}
 	count := fmt.Sprintf("none injected, as the steps must pass without a fault first; that run lasts %s",
 		yaml.DurationText(s.Horizon))

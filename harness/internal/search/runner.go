@@ -1,7 +1,8 @@
 // Package search runs scenarios, and among them those with the key `faults`. Such a scenario runs once without a fault,
 // and then once for each fault that package plan finds in that run. Only the scenario's own checks judge the runs.
 //
-//   - runner.go runs any scenario, and search.go executes the runs of one search. executor.go starts each run.
+//   - runner.go runs any scenario, and search.go one search: planning.go makes its trials, running.go runs them, and
+//     recovery.go adds the second faults. executor.go starts each run.
 //   - trial.go makes the runs of one fault, and outcome.go judges each.
 //   - timers.go decides which failing runs get exact timers, and repeat.go makes the runs that `accept` needs.
 //   - starts.go decides which runs get restored programs, and spending.go says where the time of the runs goes.
@@ -11,6 +12,9 @@
 //   - unchecked.go tests the checks of a search that would pass.
 //   - explain.go and story.go explain a failing run.
 //   - ordinary.go runs a scenario that does not search, and later.go finds out whether that has only checked too early.
+//
+// A plan.Planned is a fault at a point. Its [Trial] is what the state keeps of it. Each of its runs is an attempt, and a [Judgment]
+// is what those have shown.
 package search
 
 import (

@@ -101,18 +101,18 @@ func (s *State) resume(saved map[string]*Trial) (kept int) {
 			kept++
 		case at < 0:
 		case s.Trials[at].Outcome == report.FaultFailed:
-			s.Trials[at].Run, _ = s.combine(s.Trials[at], s.Trials[at].Run, earlier.Run)
-		case s.Trials[at].lacksVerdict() && !s.hasNewFailure(s.Trials[at], earlier.Run):
+			s.Trials[at].Judgment, _ = s.combine(s.Trials[at], s.Trials[at].Judgment, earlier.Judgment)
+		case s.Trials[at].lacksVerdict() && !s.hasNewFailure(s.Trials[at], earlier.Judgment):
 			// Planning has run it again without a verdict, so this plan lacks the faults that follow it.
 		case hasFailed, s.Trials[at].Outcome == report.FaultNotRun:
-			s.Trials[at].Run = earlier.Run
+			s.Trials[at].Judgment = earlier.Judgment
 			kept++
 		}
 	}
 	return kept
 }
 
-func (r Run) lacksVerdict() bool {
+func (r Judgment) lacksVerdict() bool {
 	return r.Outcome == report.FaultInconclusive || r.Outcome == report.FaultNotInjected
 }
 

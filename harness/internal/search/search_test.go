@@ -137,9 +137,9 @@ func TestPlanningRuns(t *testing.T) {
 		verdict       check.Verdict
 		lines         string
 	}{
-		"a compensation gets faults":     {compensation, oneCommand, outcomes{"permanent-error+after-write": "[a]"}, "baseline planning after-write permanent-error permanent-error+after-write", check.Fail, "FAIL jobs [a] ×1"},
-		"its failure counts":             {compensation, oneCommand, outcomes{"planning": "[a]"}, "baseline planning permanent-error after-write", check.Fail, "FAIL jobs [a] ×1"},
-		"so does its lack of a verdict":  {compensation, oneCommand, outcomes{"planning": "trouble"}, "baseline planning permanent-error after-write probe", check.Inconclusive, "ok jobs; INCONCLUSIVE trouble ×1"},
+		"a compensation gets faults":     {compensation, oneCommand, outcomes{"permanent-error+after-write": "[a]"}, "baseline permanent-error after-write permanent-error+after-write", check.Fail, "FAIL jobs [a] ×1"},
+		"its failure counts":             {compensation, oneCommand, outcomes{"permanent-error": "[a]"}, "baseline permanent-error after-write", check.Fail, "FAIL jobs [a] ×1"},
+		"so does its lack of a verdict":  {compensation, oneCommand, outcomes{"permanent-error": "trouble"}, "baseline permanent-error after-write probe", check.Inconclusive, "ok jobs; INCONCLUSIVE trouble ×1"},
 		"both orders of a race are held": {"race", race, nil, firstOrder + swapped + " probe", check.Pass, "ok jobs"},
 		"the other order fails":          {"race", race, outcomes{"race": "[a]"}, firstOrder + swapped, check.Fail, "FAIL jobs [a] ×1"},
 		"it has no verdict":              {"race", race, outcomes{"race": "trouble"}, firstOrder + " probe", check.Inconclusive, "ok jobs; INCONCLUSIVE trouble ×1"},
@@ -159,7 +159,7 @@ func TestTimeCancelsARunAndNeverPasses(t *testing.T) {
 		lines    string
 	}{
 		"in the baseline":   {"crash", outcomes{"baseline": "hangs"}, "baseline", check.Inconclusive, "INCONCLUSIVE --time was over before the run without a fault had ended"},
-		"in a planning run": {"[crash, permanent-error]", outcomes{"planning": "hangs"}, "baseline planning", check.Inconclusive, cutShort + " before all its faults were planned; " + cutShort},
+		"in a planning run": {"[crash, permanent-error]", outcomes{"permanent-error": "hangs"}, "baseline permanent-error", check.Inconclusive, cutShort + " before all its faults were planned; " + cutShort},
 		"in the last fault": {"crash", outcomes{"before-call": "hangs"}, allRuns, check.Inconclusive, cutShort},
 		"in the probe":      {"crash", outcomes{"probe": "hangs"}, allRuns + " probe", check.Inconclusive, "ok jobs; INCONCLUSIVE the run that tests the checks did not complete"},
 		"after a failure":   {"crash", outcomes{"after-call": "[a]", "after-write": "hangs"}, quickRuns, check.Fail, "FAIL jobs [a] ×1"},

@@ -188,10 +188,14 @@ func (l filter) maySelect(kind string) bool {
 const NothingSelected = "--only and --skip select none of its faults: --dry-run lists them. " +
 	"A fault's ID changes with the steps"
 
+// ownFilter returns the filter of the scenario.
+func (x *search) ownFilter() filter {
+	return filter{patternsOf(x.scenario.Faults.Points.Values()), patternsOf(x.scenario.Faults.NotAt.Values()), "at", "not_at"}
+}
+
 // selectFrom returns the faults that this search injects, and notes in the state what it leaves out.
 func (x *search) selectFrom(all []plan.Planned, trials map[string]*Trial) []plan.Planned {
-	faults, state := x.scenario.Faults, x.state
-	own := filter{patternsOf(faults.Points.Values()), patternsOf(faults.NotAt.Values()), "at", "not_at"}
+	own, state := x.ownFilter(), x.state
 	for _, word := range unmatched(own.only, all) {
 		state.Problems = append(state.Problems, report.Entry{
 			Kind: report.Inconclusive, At: state.At, Text: "no injection point is at " + word,

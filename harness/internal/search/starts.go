@@ -90,7 +90,7 @@ func (x *search) noteCold(why string) {
 // process that its parent replaces.
 func (x *search) whyUnlikeBaseline(restored report.Result, measures fixture.Measures) string {
 	const prefix = "after a restore, "
-	own, cold := x.outcomeOf(restored, 0, plan.Review{}), x.state.Baseline.Run
+	own, cold := x.outcomeOf(restored, 0, plan.Review{}), x.state.Baseline.Judgment
 	if measures.Images.Damage != "" {
 		return measures.Images.Damage
 	}
@@ -125,13 +125,13 @@ func activityOf(h history.History) map[string]int {
 }
 
 // failsLike reports whether two runs have the same outcome, and fail in the same lines.
-func (r Run) failsLike(other Run) bool {
+func (r Judgment) failsLike(other Judgment) bool {
 	return r.Outcome == other.Outcome && slices.EqualFunc(r.Failures, other.Failures, func(a, b Failure) bool { return a.Line == b.Line })
 }
 
 // runRestored is like runOnceWith, but restores the programs if the search does so. It falls back on a cold run if the restored
 // one has no verdict, or a failure that no cold run has had.
-func (x *search) runRestored(ctx context.Context, fault plan.Planned, t *Trial) (faultRun, Run) {
+func (x *search) runRestored(ctx context.Context, fault plan.Planned, t *Trial) (attempt, Judgment) {
 	x.mutex.Lock()
 	isOn := x.sharing.isOn
 	x.mutex.Unlock()
@@ -157,7 +157,7 @@ func (x *search) runRestored(ctx context.Context, fault plan.Planned, t *Trial) 
 	return run, cold
 }
 
-func (x *search) needsColdRun(t *Trial, r Run) bool {
+func (x *search) needsColdRun(t *Trial, r Judgment) bool {
 	x.mutex.Lock()
 	defer x.mutex.Unlock()
 	return r.IsRestored && slices.ContainsFunc(r.Failures, func(f Failure) bool { return !x.sharing.seenCold[x.state.kindOf(t, f)] })
@@ -170,17 +170,19 @@ func (s *State) kindOf(t *Trial, f Failure) failureKind {
 // forgetRestored drops the outcomes of all restored runs. It needs x.mutex.
 func (x *search) forgetRestored() {
 	for _, t := range items.Filter(x.state.Trials, func(t *Trial) bool { return t.IsRestored }) {
-		t.Run = Run{Outcome: report.FaultNotRun}
+		t.Judgment = Judgment{Outcome: report.FaultNotRun}
 		delete(x.runs, t)
 	}
 }
 
+// endSharing frees the images. All later runs are cold.
+func (x *search) endSharing() {
+	_ = x.sharing.starts.Close() // the keeper removes what is left
+	x.sharing = sharing{}
+}
+
 // runFaults runs some trials. If restored runs turn out to differ from cold ones, it runs theirs again.
 func (x *search) runFaults(ctx context.Context, pending []*Trial) {
-	defer func() {
-		_ = x.sharing.starts.Close() // the keeper removes what is left
-		x.sharing = sharing{}
-	}()
 	wasOn := x.sharing.isOn
 	x.runAll(ctx, x.failuresFirst(pending))
 	if wasOn && !x.sharing.isOn {

@@ -62,6 +62,8 @@ type State struct {
 	// command line narrows or shards them.
 	IsQuick      bool
 	Quick, Total int
+	// Pairs counts the further faults that the runs of this search have shown.
+	Pairs int
 	// Excluded has the faults that the scenario's `at` and `not_at` leave out, and UnselectedKinds the kinds that it
 	// does not ask for.
 	Excluded        []*Trial
@@ -106,11 +108,11 @@ type Trial struct {
 	Data []string `json:"-"`
 	Turn int      `json:"-"`
 
-	Run
+	Judgment
 }
 
-// Run is the outcome of a trial. Known failures count as failures here, because the entries may change meanwhile.
-type Run struct {
+// Judgment is the outcome of a trial. Known failures count as failures here, because the entries may change meanwhile.
+type Judgment struct {
 	Outcome  report.FaultOutcome
 	Failures []Failure `json:",omitempty"`
 	// Vacuous has the lines that have passed although their `of` had no rows.
@@ -133,6 +135,8 @@ type Run struct {
 	Took time.Duration `json:",omitempty"`
 	// LacksTimers is true if the run has gone without exact timers, although a check failed: see search.needOf.
 	LacksTimers bool `json:",omitempty"`
+	// NewWork has the keys of the work that the run shows, and the baseline lacks: see recovery.go.
+	NewWork []string `json:",omitempty"`
 	// IsRestored is true if a program has started from an image: see starts.go.
 	IsRestored bool `json:",omitempty"`
 	// Explanation is set only for the runs that the result shows.
@@ -196,7 +200,7 @@ func (s *State) nameOf(id LineID, all []LineID) string {
 
 // outcomeOf returns the outcome of a trial, given the known entries.
 func (s *State) outcomeOf(t *Trial) report.FaultOutcome {
-	if t.Outcome == report.FaultFailed && !s.hasNewFailure(t, t.Run) {
+	if t.Outcome == report.FaultFailed && !s.hasNewFailure(t, t.Judgment) {
 		return report.FaultKnown
 	}
 	return t.Outcome
@@ -224,13 +228,15 @@ func (s *State) IsValid() bool {
 	isInvalid := func(t *Trial) bool { return !s.isValidTrial(t) }
 	isSkipped := s.Header.Skipped != "" && s.Baseline.Outcome == "" && len(s.Baseline.Failures) == 0
 	all := slices.Concat(s.Trials, s.Excluded, s.Unselected)
-	return (isSkipped || s.isValid(s.Baseline.Run)) && !slices.ContainsFunc(all, isInvalid)
+	return (isSkipped || s.isValid(s.Baseline.Judgment)) && !slices.ContainsFunc(all, isInvalid)
 }
 
-func (s *State) isValidTrial(t *Trial) bool { return t != nil && len(t.Names) > 0 && s.isValid(t.Run) }
+func (s *State) isValidTrial(t *Trial) bool {
+	return t != nil && len(t.Names) > 0 && s.isValid(t.Judgment)
+}
 
 // isValid reports whether a run that was read from a file has an outcome that fits its failures, and the state's checks.
-func (s *State) isValid(r Run) bool {
+func (s *State) isValid(r Judgment) bool {
 	hasNoCheck := func(f Failure) bool { return f.Line.Check < 0 || f.Line.Check >= len(s.Checks) }
 	switch r.Outcome {
 	case report.FaultFailed:
@@ -242,7 +248,7 @@ func (s *State) isValid(r Run) bool {
 }
 
 // isFinal reports whether --continue keeps the outcome. It makes the other runs again.
-func (r Run) isFinal() bool {
+func (r Judgment) isFinal() bool {
 	return r.Outcome == report.FaultPassed || r.Outcome == report.FaultFailed || r.Outcome == report.FaultImpossible
 }
 
@@ -271,13 +277,14 @@ func Merge(shards []*State) (*State, error) {
 	}
 	failed := slices.IndexFunc(ran, func(s *State) bool { return !s.passesWithoutFault() })
 	merged := *ran[max(0, failed)]
-	merged.Shard, merged.Trials = Shard{}, nil
+	merged.Shard, merged.Trials, merged.Pairs = Shard{}, nil, 0
 	if failed >= 0 {
 		return &merged, nil
 	}
 	planned := map[string]bool{}
 	for _, each := range ran {
 		merged.Trials = append(merged.Trials, each.Trials...)
+		merged.Pairs += each.Pairs
 		merged.IsNarrowed = merged.IsNarrowed || each.IsNarrowed
 		for _, problem := range each.Problems {
 			if !slices.ContainsFunc(merged.Problems, problem.HasSameText) {
@@ -327,12 +334,12 @@ func (s *State) addUncovered(shards []*State, uncovered map[string]bool) {
 func inOrder(a, b *Trial) int { return cmp.Or(a.Order-b.Order, cmp.Compare(a.ID, b.ID)) }
 
 // hasFailure reports whether the run has failed in the same line with the same value.
-func (r Run) hasFailure(f Failure) bool {
+func (r Judgment) hasFailure(f Failure) bool {
 	return slices.ContainsFunc(r.Failures, func(own Failure) bool { return own.Line == f.Line && own.Value == f.Value })
 }
 
 // reason says why a fault was not injected, or why its run is inconclusive. It is empty for other outcomes.
-func (r Run) reason() string {
+func (r Judgment) reason() string {
 	if r.Problem.Kind == report.Check {
 		return r.Problem.Line.Title
 	}

@@ -19,7 +19,7 @@ func stateOf(entries []string, trials ...string) *State {
 	line := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Pass, Title: "orders"}}
 	s := &State{
 		Header: report.Result{Entries: []report.Entry{line}}, Checks: []string{line.At}, CanAccept: true,
-		Baseline: Trial{Run: Run{Outcome: report.FaultPassed}},
+		Baseline: Trial{Judgment: Judgment{Outcome: report.FaultPassed}},
 	}
 	for _, each := range entries {
 		words := strings.Fields(each)
@@ -29,20 +29,20 @@ func stateOf(entries []string, trials ...string) *State {
 	for i, each := range trials {
 		words := strings.SplitN(each, " ", 3)
 		t := &Trial{ID: fmt.Sprint(i), Order: i, Kind: words[0], Text: words[1], Name: known.Fault{Row: words[0], Place: words[1]}, Names: []string{words[1]}}
-		t.Run = runOf(words[2])
+		t.Judgment = runOf(words[2])
 		s.Trials = append(s.Trials, t)
 	}
 	return s
 }
 
 // runOf returns a run with an outcome, or with a failing value in brackets.
-func runOf(result string) Run {
+func runOf(result string) Judgment {
 	if !strings.HasPrefix(result, "[") {
-		return Run{Outcome: report.FaultOutcome(result)}
+		return Judgment{Outcome: report.FaultOutcome(result)}
 	}
 	entry := report.Entry{Kind: report.Check, At: "s.yaml:9", Line: check.Line{Verdict: check.Fail, Title: "orders", Actual: result}}
 	failure := Failure{Line: LineID{0, "orders", 1}, Check: "orders", Value: known.Value{Text: result}, Entry: entry}
-	return Run{Outcome: report.FaultFailed, Failures: []Failure{failure}}
+	return Judgment{Outcome: report.FaultFailed, Failures: []Failure{failure}}
 }
 
 // brief returns the lines of a result that have a verdict, with the number of their faults.
@@ -396,7 +396,7 @@ func TestASkippedControlStopsNothing(t *testing.T) {
 
 func TestATimeoutIsNotBlamedOnASecondInstance(t *testing.T) {
 	for hold, notes := range map[time.Duration]int{0: 1, time.Second: 0} {
-		trial := &Trial{Names: []string{"call"}, Run: Run{AddedInstance: "web", ShorterHold: hold}}
+		trial := &Trial{Names: []string{"call"}, Judgment: Judgment{AddedInstance: "web", ShorterHold: hold}}
 		if got := new(State).causeOf([]*Trial{trial}, trial, false).Notes; len(got) != notes {
 			t.Errorf("with a shorter hold of %s, the notes are %q", hold, got)
 		}
@@ -409,7 +409,7 @@ func TestAnEntryWithoutAFaultExcusesOnlyWhileTheBaselineFails(t *testing.T) {
 	if got := s.outcomeOf(s.Trials[0]); got != report.FaultFailed {
 		t.Errorf("although the baseline passes, the fault is %s", got)
 	}
-	s.Baseline.Run = runOf("[a]")
+	s.Baseline.Judgment = runOf("[a]")
 	if got := s.outcomeOf(s.Trials[0]); got != report.FaultKnown {
 		t.Errorf("although the baseline fails alike, the fault is %s", got)
 	}

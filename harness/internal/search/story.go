@@ -41,7 +41,7 @@ func (x *search) watchLanguages(fx *fixture.Fixture) {
 
 // sourceLines repeats a run with instrumented programs, and returns the source lines of its operations. That run judges
 // nothing, as the instrumentation may change how a program behaves.
-func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
+func (x *search) sourceLines(ctx context.Context, run attempt) source.Lines {
 	if !x.canLocate.Load() || x.options.OnlyVerdicts || ctx.Err() != nil {
 		return nil
 	}
@@ -67,7 +67,7 @@ func (x *search) sourceLines(ctx context.Context, run faultRun) source.Lines {
 }
 
 // storyOf explains a run, without secrets. The run without a fault has no Planned. known may be nil.
-func (x *search) storyOf(run faultRun, known source.Lines) story.Explanation {
+func (x *search) storyOf(run attempt, known source.Lines) story.Explanation {
 	checks := items.Filter(x.expectations(), func(each scenario.Step) bool {
 		return slices.ContainsFunc(run.Entries, func(e report.Entry) bool {
 			return e.Line.Verdict == check.Fail && isOfAny(e, []scenario.Step{each})

@@ -18,35 +18,12 @@ import (
 
 // This file injects one fault, which may take several runs.
 
-// run injects one fault, and returns the run that decides its outcome. The caller must have acquired a slot.
-func (x *search) run(ctx context.Context, fault plan.Planned) (faultRun, Run) {
-	run, outcome := x.runWithFurtherRuns(ctx, fault)
-	planning, exists := x.planningRuns[fault.ID()]
-	if !exists {
-		return run, outcome
-	}
-	outcome, showsPlanning := x.state.withPlanningRun(x.trialOf(fault), outcome, planning.outcome)
-	if showsPlanning {
-		run = planning.faultRun
-	}
-	return run, outcome
-}
-
-// withPlanningRun returns the outcome of a trial whose earlier run, which was to plan its second faults, has not passed.
-// Those faults are missing, so a program that fails only at times must not pass by its second chance.
-func (s *State) withPlanningRun(t *Trial, own, planning Run) (_ Run, showsPlanning bool) {
-	lacksSecondFaults := s.holdsUnderFault(own) && planning.Outcome != report.FaultImpossible
-	if lacksSecondFaults || !s.hasNewFailure(t, own) && s.hasNewFailure(t, planning) {
-		return planning, true
-	}
-	return own, false
-}
-
-// runWithFurtherRuns runs a fault until State.decide has its outcome.
-func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (shown faultRun, outcome Run) {
+// run injects one fault until State.decide has its outcome, and returns the attempt that explains it. The caller must have acquired
+// a slot.
+func (x *search) run(ctx context.Context, fault plan.Planned) (shown attempt, outcome Judgment) {
 	trial := x.trialOf(fault)
-	for last := (Run{}); ; {
-		var run faultRun
+	for last := (Judgment{}); ; {
+		var run attempt
 		if last.Outcome == report.FaultNotInjected && last.ShorterHold == 0 { // the restore may be why its point did not come
 			run, last = x.runOnceWith(ctx, fault, nil)
 		} else {
@@ -67,9 +44,9 @@ func (x *search) runWithFurtherRuns(ctx context.Context, fault plan.Planned) (sh
 
 // decision is what follows from one run of a fault.
 type decision struct {
-	outcome   Run  // of the fault so far; zero while no run has counted
-	showsLast bool // the last run is the one that explains it
-	repeats   bool // the fault needs another run
+	outcome   Judgment // of the fault so far; zero while no run has counted
+	showsLast bool     // the last run is the one that explains it
+	repeats   bool     // the fault needs another run
 }
 
 // decide returns what follows from the last run of a trial, given the outcome of its earlier runs. mayRepeat is false if the
@@ -78,7 +55,7 @@ type decision struct {
 // A run that has missed its point, or in which a side has timed out without any damage, does not count. A failure always
 // does. If a side has timed out in that run, a shorter hold is added, as only that judges the responses. Otherwise a known
 // failure would hide them.
-func (s *State) decide(t *Trial, earlier, last Run, mayRepeat bool) decision {
+func (s *State) decide(t *Trial, earlier, last Judgment, mayRepeat bool) decision {
 	if last.Outcome == report.FaultNotInjected && mayRepeat {
 		return decision{outcome: earlier, repeats: true}
 	}
@@ -92,11 +69,11 @@ func (s *State) decide(t *Trial, earlier, last Run, mayRepeat bool) decision {
 
 // combine returns the outcome of a trial that has failed, given that of a further run, which can only add failures.
 // showsFurther is true if only that run has a new one.
-func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool) {
+func (s *State) combine(t *Trial, first, further Judgment) (_ Judgment, showsFurther bool) {
 	switch {
 	case s.hasNewFailure(t, first):
 	case first.Outcome == report.FaultNotRun || further.Outcome == report.FaultNotRun: // so that --continue makes that run
-		return Run{Outcome: report.FaultNotRun}, false
+		return Judgment{Outcome: report.FaultNotRun}, false
 	case s.hasNewFailure(t, further):
 		first, further, showsFurther = further, first, true
 	}
@@ -107,20 +84,23 @@ func (s *State) combine(t *Trial, first, further Run) (_ Run, showsFurther bool)
 }
 
 // runOnceWith makes one run of a fault. If starts is nil, its programs start cold.
-func (x *search) runOnceWith(ctx context.Context, fault plan.Planned, starts *prepare.Starts) (faultRun, Run) {
-	run := faultRun{Planned: fault}
+func (x *search) runOnceWith(ctx context.Context, fault plan.Planned, starts *prepare.Starts) (attempt, Judgment) {
+	run := attempt{Planned: fault}
 	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true, Starts: prepare.SharedStarts{Starts: starts}, Measured: &run.measures}
 	s := x.scenarioOf(fault.Steps())
 	settleOf(s).NeedOf = func(line check.Line) step.Need { return x.needOf(fault, line) }
 	run.Result = x.executor.run(ctx, s, hooks)
 	if ctx.Err() != nil {
-		return run, Run{Outcome: report.FaultNotRun}
+		return run, Judgment{Outcome: report.FaultNotRun}
 	}
 	x.mutex.Lock()
 	x.spending.add(run.Duration, run.measures)
 	x.mutex.Unlock()
 	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
 	outcome.LacksTimers, outcome.IsRestored = settleOf(s).LacksTimers, len(run.measures.Images.Workers) > 0
+	if x.state.holdsUnderFault(outcome) && !x.options.Quick {
+		outcome.NewWork = x.repertoire.NewWork(fault, run.History)
+	}
 	if outcome.Outcome != report.FaultPassed {
 		outcome.AddedInstance = fault.AddedInstance(run.History)
 		outcome.LongHold = fault.LongHold(run.History)

@@ -54,7 +54,7 @@ func (s *Concurrently) Plan(p *scenario.Plan) {
 	switch search := p.Scenario.Faults; {
 	case search == nil:
 		p.Problemf(s.At, "only a search runs the sides concurrently: add `faults: race` to the scenario")
-	case !search.Selects(faultkind.Race):
+	case !search.Selects(faultkind.Race) && search.SelectsTransient(): // a search for lost-commits alone claims no race
 		p.Problemf(s.At, "without the kind race, the sides only run one after the other: add it to faults")
 	}
 	if len(s.Sides) != 2 && p.Decoded {

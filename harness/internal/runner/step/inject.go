@@ -23,12 +23,22 @@ type Inject struct {
 	Incarnation int
 	// Work is how long the work takes without a fault. The clock's steps stay small for that long after each progress.
 	Work time.Duration
+	// IsSecond is true for the second fault of a run. IsFollowed is true for the last `inject` step of the first of two.
+	IsSecond, IsFollowed bool
 	// Steps are the fault.
 	Steps []scenario.Step
 }
 
 // Traits returns the step's properties.
 func (*Inject) Traits() scenario.Traits { return 0 }
+
+// Number returns 1 for the first fault of a run, and 2 for the second.
+func (s *Inject) Number() int {
+	if s.IsSecond {
+		return 2
+	}
+	return 1
+}
 
 // Trigger returns the breakpoint that starts the fault, or nil if the fault starts at the place of the step.
 func (s *Inject) Trigger() *scenario.Breakpoint {
@@ -48,7 +58,7 @@ func (s *Inject) first() *Breakpoint {
 
 // Plan validates the steps of the fault.
 func (s *Inject) Plan(p *scenario.Plan) {
-	fault := scenario.InjectedFault{Kind: s.Kind.Value}
+	fault := scenario.InjectedFault{Kind: s.Kind.Value, Number: s.Number()}
 	held := ""
 	if first := s.first(); first != nil && len(first.Worker) > 0 {
 		held = first.Worker[0].Value

@@ -1,6 +1,7 @@
 package step
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -29,6 +30,8 @@ type Outage struct {
 	Unreachable bool
 	// Silent keeps each call to a service open, and neither handles it nor responds. Only a search sets it.
 	Silent bool
+	// Status replaces 503. Only a search sets it.
+	Status int
 
 	kind *scenario.StoreKind // nil for a service
 }
@@ -53,6 +56,8 @@ func (s *Outage) StoryText() string {
 		state = "unreachable"
 	} else if s.Silent {
 		state = "silent"
+	} else if s.Status == http.StatusTooManyRequests {
+		state = "throttled"
 	}
 	return name + " is " + state + " for a while"
 }
@@ -90,7 +95,7 @@ func (s *Outage) Do(_ context.Context, fx *fixture.Fixture) ([]report.Entry, err
 }
 
 func (s *Outage) refuse(op *history.Operation) func(fault.Target) {
-	code := strconv.Itoa(Unavailable(op.To))
+	code := strconv.Itoa(cmp.Or(s.Status, Unavailable(op.To)))
 	switch {
 	case s.Silent:
 		return fault.Target.Blackhole

@@ -196,7 +196,7 @@ func (s *settling) outlastOutages(ctx context.Context) error {
 		isRetrying := isUnlimited && followed < rejections && rejections < maxFollowedAttempts
 		followed = rejections
 		var err error
-		if isRetrying && now-began < exactTime && !s.fx.Time.IsReal() {
+		if (isRetrying || s.fx.Outages.IsDelaying()) && now-began < exactTime && !s.fx.Time.IsReal() {
 			err = s.skipper.PassExactly(ctx, min(left, retryInterval))
 		} else {
 			err = s.step(ctx, now+left, timeline.RecoveryLimit(now-began))

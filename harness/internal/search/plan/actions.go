@@ -21,9 +21,6 @@ var (
 	consumerTakesMessage = action{write: awaitLateConsumer}
 	almostTimesOut       = action{write: advanceBy(maxClientWait)}
 
-	outage   = action{write: beginOutage(step.Outage{})}
-	failover = action{write: beginOutage(step.Outage{ReadOnly: true})}
-
 	requestRepeats    = action{write: resend}
 	duplicateRequest  = action{resendMeanwhile, traits{rival: sameWork, sendsRequest: true, actsOnRequest: true}}
 	lockExpires       = action{outliveLock, traits{rival: sameWork, passesTime: true, sendsRequest: true, actsOnRequest: true}}
@@ -56,16 +53,9 @@ var (
 	blackholed = action{write: blackhole}
 
 	unavailable     = action{write: refuse}
-	rateLimited     = action{write: fail(http.StatusTooManyRequests)}
-	gatewayTimesOut = action{write: fail(http.StatusGatewayTimeout)}
-	getsPage        = action{write: fail(http.StatusOK)}
-	errorIsKept     = action{write: fail(http.StatusInternalServerError)}
-
-	deadlocked        = action{write: failWithDeadlock}
-	lockTimesOut      = action{write: failWithLockTimeout}
-	readFails         = action{write: failRead}
-	refusedAsReadOnly = action{write: failReadOnly}
-	oneOfBatchFails   = action{write: failOneOfBatch}
+	errorIsKept     = fail(http.StatusInternalServerError)
+	readFails       = failQuery(func(p Point) string { return p.Store.ReadFails })
+	oneOfBatchFails = failQuery(func(Point) string { return history.OneOfBatch })
 )
 
 // Actions that block no operation. Each places itself among the steps of the workload.
@@ -76,8 +66,6 @@ var (
 )
 
 const (
-	// outageLength is the duration of an injected outage, typical of a failover or a bad deployment.
-	outageLength = 5 * time.Minute
 	// connectTime is the injected connection delay: long enough for a program that does not await its call to exit, but
 	// shorter than common timeouts.
 	connectTime = 3 * time.Second
@@ -138,46 +126,39 @@ func blackhole(s *script, p Point) { s.add("blackhole", &step.Blackhole{Cut: cut
 
 func delay(s *script, p Point) { s.add("delay", &step.Delay{HeldEvent: held(p), By: connectTime}) }
 
-func fail(status int) func(*script, Point) {
-	return func(s *script, p Point) {
+func fail(status int) action {
+	return action{write: func(s *script, p Point) {
 		s.add("fail", &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Status: scenario.Status(status)})
-	}
+	}}
 }
 
-func refuse(s *script, p Point) { fail(step.Unavailable(p.To))(s, p) }
+func refuse(s *script, p Point) { fail(step.Unavailable(p.To)).write(s, p) }
 
-func failQuery(s *script, p Point, code string) {
-	failure := &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: code}
-	if p.Store.SQL {
-		failure.Code = ""
-		failure.SQLState = code
-	}
-	s.add("fail", failure)
+func failQuery(codeAt func(Point) string) action {
+	return action{write: func(s *script, p Point) {
+		failure := &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: codeAt(p)}
+		if p.Store.SQL {
+			failure = &step.Fail{Fault: failure.Fault, SQLState: failure.Code}
+		}
+		s.add("fail", failure)
+	}}
 }
-
-func failWithDeadlock(s *script, p Point) { failQuery(s, p, p.Store.Deadlock) }
-
-func failRead(s *script, p Point) { failQuery(s, p, p.Store.ReadFails) }
-
-func failReadOnly(s *script, p Point) { failQuery(s, p, p.Store.ReadOnly) }
-
-func failOneOfBatch(s *script, p Point) { failQuery(s, p, history.OneOfBatch) }
 
 func failWithLockTimeout(s *script, p Point) {
 	s.add("fail", &step.Fail{Fault: step.Fault{HeldEvent: held(p)}, Code: p.Store.LockTimeout})
 }
 
 // beginOutage returns an action that starts an outage of the point's store or service, using like as a template.
-func beginOutage(like step.Outage) func(*script, Point) {
-	return func(s *script, p Point) {
+func beginOutage(like step.Outage) action {
+	return action{func(s *script, p Point) {
 		if len(workersOf(s.of.steps)) > 1 { // otherwise the other workers' writes would race with the outage
 			s.waitBriefly()
 		}
 		own := like
 		own.Of = text(p.To)
-		own.For = outageLength
+		own.For = s.of.scenario.Faults.LastsFor()
 		s.add("outage", &own)
-	}
+	}, traits{lasts: like.Rejects == 0}}
 }
 
 // overtake lets a second worker run as far as it can while the first one is held.

@@ -80,13 +80,18 @@ func (pl *Plan) addressOf(p Point, phase history.Phase) address {
 		anchor = pl.anchorOf(pl.begins)
 	}
 	after := pl.History.Steps[anchor].After
+	from := anchor + 1
+	if after < pl.firstFaultEnd { // chance may have decided what came before
+		after = pl.firstFaultEnd
+		from = fault.AfterFirstFault
+	}
 	instances := pl.instancesOf(p)
 	hasEvent := pl.matcherOf(p)
-	earlier := items.Filter(pl.book.events[after:own.Sequence], func(e history.Event) bool {
+	earlier := items.Filter(pl.book.events[min(after, own.Sequence):own.Sequence], func(e history.Event) bool {
 		isOfWorker := e.Incarnation == p.Incarnation && slices.Contains(instances, e.Worker)
 		return isOfWorker && hasEvent(e.Operation) && !slices.Contains(p.Postponed, e.ID)
 	})
-	a := address{Address: fault.Address{Event: p.Event, Phase: phase, Step: anchor + 1}}
+	a := address{Address: fault.Address{Event: p.Event, Phase: phase, Step: from}}
 	isUnknown := func(e history.Event) bool { return pl.book.fingerprintOf(e) == "" }
 	if !p.IsMadeElsewhere && !slices.ContainsFunc(earlier, isUnknown) {
 		a.Statement = pl.book.fingerprintOf(own)
@@ -128,7 +133,9 @@ func (pl *Plan) textOf(p Point, phase history.Phase, instances []string) string 
 
 // instancesOf returns the workers of which chance decides which one gets to p. The first stands for them all.
 func (pl *Plan) instancesOf(p Point) []string {
-	if instances := pl.rivalsOf(p.Worker); instances != nil && p.Incarnation == 1 && !p.isCalled() {
+	isNamed := pl.after != nil && slices.Contains(pl.after.instances, p.Worker) // by the first fault, which has held one of them
+	isAnyOfThem := !isNamed && p.Incarnation == 1 && !p.isCalled()
+	if instances := pl.rivalsOf(p.Worker); instances != nil && isAnyOfThem {
 		return instances
 	}
 	return []string{p.Worker}

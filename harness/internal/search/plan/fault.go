@@ -35,6 +35,8 @@ type Fault struct {
 	// what the fault reveals, for the docs. Both are for display only.
 	Description, TypicalBug string
 
+	// cell is zero for a listed row.
+	cell cell
 	// index is the place of the row in the table. The traits are those of its actions.
 	index int
 	traits
@@ -63,8 +65,42 @@ type predicate func(pl *Plan, p Point) bool
 func (needs predicate) holds(pl *Plan, p Point) bool { return needs == nil || needs(pl, p) }
 
 func both(first, second predicate) predicate {
-	return func(pl *Plan, p Point) bool { return first(pl, p) && second(pl, p) }
+	return func(pl *Plan, p Point) bool { return first.holds(pl, p) && second.holds(pl, p) }
 }
+
+// of returns the row for some cells.
+func of(id FaultID, c cell, description, typicalBug string, options ...option) Fault {
+	return c.fault().with(id, description, typicalBug, options)
+}
+
+// listed returns a row outside the product. Without `ends`, it releases the operation.
+func listed(id FaultID, kind string, at PointKind, phase history.Phase, description, typicalBug string, options ...option) Fault {
+	return Fault{Kind: kind, At: at, Phase: phase, end: released}.with(id, description, typicalBug, options)
+}
+
+func (f Fault) with(id FaultID, description, typicalBug string, options []option) Fault {
+	f.FaultID = id
+	f.Description = description
+	f.TypicalBug = typicalBug
+	for _, each := range options {
+		each(&f)
+	}
+	return f
+}
+
+// option sets what a row does not get from its cell.
+type option func(*Fault)
+
+func when(needs predicate) option                 { return func(f *Fault) { f.needs = both(f.needs, needs) } }
+func onlyWhen(needs predicate) option             { return func(f *Fault) { f.needs = needs } }
+func adjusted(by func(*Plan, Point) Point) option { return func(f *Fault) { f.adjust = by } }
+func during(actions ...action) option             { return func(f *Fault) { f.meanwhile = actions } }
+func ends(end action) option                      { return func(f *Fault) { f.end = end } }
+func kind(name string) option                     { return func(f *Fault) { f.Kind = name } }
+func alsoAt(kinds PointKind) option               { return func(f *Fault) { f.At |= kinds } }
+func inStream(f *Fault)                           { f.inStream = true }
+func quick(f *Fault)                              { f.QuickAt = f.At }
+func quickInJob(f *Fault)                         { f.IsQuickInJob = true }
 
 // action is a building block of a fault, such as starting a second worker or resetting a connection. It runs while a
 // worker's operation is blocked, or resolves that operation.
@@ -77,6 +113,7 @@ type action struct {
 // traits are the properties of an action that affect where it is possible, and how its run is judged.
 type traits struct {
 	crashes bool // a program is killed
+	lasts   bool // it begins an outage that only time ends
 	rival   rivalKind
 	// passesTime is true if the rival needs a timeout or an expiry, so that the hold must not be shortened.
 	passesTime    bool
@@ -101,6 +138,7 @@ const (
 func (t traits) and(next traits) traits {
 	return traits{
 		crashes:       t.crashes || next.crashes,
+		lasts:         t.lasts || next.lasts,
 		rival:         cmp.Or(next.rival, t.rival),
 		passesTime:    t.passesTime || next.passesTime,
 		hasTwoWorkers: t.hasTwoWorkers || next.hasTwoWorkers,

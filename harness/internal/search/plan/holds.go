@@ -104,6 +104,7 @@ type Review struct {
 
 // Review returns what the run h of p shows.
 func (p Planned) Review(h history.History) (r Review) {
+	h = h.OfFault(len(p.WithEarlier()))
 	r.Unreachable = p.whyUnreachable(h)
 	r.Missed, r.Impossible = p.whyNoSecondWorker(h)
 	if r.Missed == "" {

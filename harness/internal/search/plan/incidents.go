@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net/http"
@@ -9,9 +10,11 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
+	"lostreply/harness/scenario/yaml"
 )
 
 // This file defines the actions and predicates of deployments, outages of a service, pages from a proxy, poison jobs and
@@ -21,12 +24,15 @@ var (
 	outlastsGrace  = action{terminateHeld(time.Second), killed.traits}
 	endsJustInTime = action{terminateHeld(-time.Second), killed.traits}
 
-	briefOutage = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects})}
-	briefSplit  = action{write: beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})}
+	briefOutage = beginOutage(step.Outage{Rejects: briefOutageRejects})
+	briefSplit  = beginOutage(step.Outage{Rejects: briefOutageRejects, Unreachable: true})
 
-	callFailsBriefly = action{write: failCall(step.Outage{For: callOutage})}
-	callFails        = action{write: failCall(step.Outage{For: longOutage})}
-	callIsIgnored    = action{write: failCall(step.Outage{For: longOutage, Silent: true})}
+	callFails     = failCall(step.Outage{For: longOutage})
+	callIsIgnored = failCall(step.Outage{For: longOutage, Silent: true})
+
+	slowed             = action{write: slowDown}
+	secondWorkerStarts = action{func(s *script, p Point) { s.rivalsAt(p) }, traits{hasTwoWorkers: true}}
+	commitsAreLost     = action{write: loseCommits}
 
 	connectionsClose      = action{write: closeConnections}
 	connectionsCloseEarly = action{write: closeConnectionsEarly}
@@ -38,8 +44,6 @@ const (
 	// briefOutageRejects lets the fourth attempt of a call succeed. That exhausts the retries of the SDKs of Stripe,
 	// OpenAI and AWS, which make three attempts, but not those of a job queue.
 	briefOutageRejects = 2
-	// callOutage outlasts the retries that SDKs make by default, so that the error reaches the application.
-	callOutage = 30 * time.Second
 	// longOutage is how long a call fails if its program never gives up. The horizon follows, and most of it must
 	// lie within the day for which a provider remembers an idempotency key.
 	longOutage = 4 * time.Hour
@@ -114,17 +118,43 @@ func isFirstOrLastCall(pl *Plan, p Point) bool {
 
 func isServiceCall(_ *Plan, p Point) bool { return p.Call != nil }
 
-// failCall returns an action that begins an outage like the given one. It fails only the call at p, so that a program can
-// still undo its work, or report it, at the same service. An undeclared call has no name, so its whole service fails.
-func failCall(like step.Outage) func(*script, Point) {
-	return func(s *script, p Point) {
+// failCall returns an action that begins an outage like the given one.
+func failCall(like step.Outage) action {
+	return action{func(s *script, p Point) {
 		own := like
-		own.Of = text(p.To)
-		if _, isDeclared := s.of.scenario.System.Call(p.Event); isDeclared {
-			own.Of = text(p.Event)
-		}
+		own.Of = s.callAt(p)
+		own.For = cmp.Or(own.For, s.of.scenario.Faults.LastsFor())
 		s.add("outage", &own)
+	}, traits{lasts: true}}
+}
+
+// callAt names only the call at p, so that a program can still undo its work, or report it, at the same service. An undeclared
+// call has no name, so it stands for its whole service.
+func (s *script) callAt(p Point) yaml.Text {
+	if _, isDeclared := s.of.scenario.System.Call(p.Event); isDeclared {
+		return text(p.Event)
 	}
+	return text(p.To)
+}
+
+// allowsSilence is false if the scenario says that its programs have no timeouts.
+func allowsSilence(pl *Plan, _ Point) bool { return !pl.scenario.Faults.Skips(faultkind.NoReply) }
+
+// mayBeSlow leaves out the calls in a handler, whose client would time out.
+func mayBeSlow(pl *Plan, p Point) bool { return p.Call != nil && speaksHTTP(pl, p) && !p.isAwaited() }
+
+func slowDown(s *script, p Point) {
+	s.add("slow", &step.Slow{HeldEvent: held(p), Of: s.callAt(p), For: s.of.scenario.Faults.LastsFor()})
+}
+
+func hasStandby(_ *Plan, p Point) bool { return p.Store != nil && p.Store.Standby && !p.isStartUp }
+
+// loseCommits lets the work go on, and then fails over to a standby that has nothing from p on.
+func loseCommits(s *script, p Point) {
+	s.add("database", &step.Database{Name: text(p.To), Action: "detach"})
+	s.release(p)
+	s.awaitQuiescence()
+	s.add("database", &step.Database{Name: text(p.To), Action: "promote"})
 }
 
 func closeConnections(s *script, p Point) {

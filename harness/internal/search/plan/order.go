@@ -13,6 +13,8 @@ const (
 	plainHold FaultID = "plain-hold"
 	// crashAfterCommit is the only row that is quick at a change of the schema.
 	crashAfterCommit FaultID = "crash-after-commit"
+	// declinedCall is the only row with a compensation that holds an operation.
+	declinedCall FaultID = "declined-call"
 )
 
 // InTableOrder sorts faults by their row in the fault table, in which plain and frequent causes of bugs come first.

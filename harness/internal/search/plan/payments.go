@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
 	"lostreply/harness/scenario/yaml"
@@ -89,7 +90,15 @@ func isFirstCall(pl *Plan, p Point) bool {
 	return !slices.ContainsFunc(pl.Changes, isEarlier)
 }
 
-func isFirstCallOfProgram(pl *Plan, p Point) bool { return isFirstCall(pl, p) && !p.Call.ByBuyer }
+// mayBeRejected selects the first call to each endpoint, and the second if a word tells it from the others. That one shows harm to
+// the earlier items of a batch.
+func mayBeRejected(pl *Plan, p Point) bool {
+	earlier := items.Filter(pl.Changes, func(other Point) bool { return other.Event == p.Event && other.ID < p.ID })
+	if len(earlier) == 1 {
+		return !p.Call.ByBuyer && rejectsOneCall(pl, p).Params.Word != ""
+	}
+	return !p.Call.ByBuyer && len(earlier) == 0
+}
 
 func opensPage(_ *Plan, p Point) bool { return !p.Observed }
 

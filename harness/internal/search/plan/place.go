@@ -314,6 +314,9 @@ func (pl *Plan) labelPlaces(points []Point) {
 			p.Nth = 0
 			label = p.site()
 		}
+		if p.isStartUp && p.PointKind != atWrite {
+			label += " at start-up"
+		}
 		if p.Incarnation > 1 && p.PointKind != atRequest {
 			label += fmt.Sprint(" after restart ", p.Incarnation-1)
 		}

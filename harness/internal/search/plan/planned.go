@@ -63,7 +63,7 @@ func (p Planned) nameIn(way spelling, hasService bool) known.Fault {
 		name.Variation = "; swapped"
 	}
 	if p.workload.after != nil {
-		name.Variation += "; after " + p.workload.after.nameIn(way, hasService).String()
+		name.Variation += known.After + p.workload.after.nameIn(way, hasService).String()
 	}
 	return name
 }
@@ -74,7 +74,8 @@ func (p Planned) IsQuick() bool { return p.isQuick }
 // isQuickRow reports whether the fault table makes the fault quick at its point.
 func (p Planned) isQuickRow() bool {
 	if p.IsQuickInJob {
-		return p.isInClaimedJob()
+		isWriteOfJob := !p.isRead() && !p.isAwaited()
+		return isWriteOfJob || p.isInClaimedJob()
 	}
 	return p.QuickAt&p.PointKind != 0
 }
@@ -85,7 +86,7 @@ func (pl *Plan) markQuick(all []Planned) {
 	search := pl.scenario.Faults
 	hasQuickFault := map[string]bool{}
 	for i, p := range all {
-		if p.changesSchema && p.FaultID != crashAfterCommit {
+		if isOfMigration := p.changesSchema && p.FaultID != crashAfterCommit; isOfMigration || p.isStartUp {
 			continue // a program may run hundreds of them at each start
 		}
 		if p.isQuickRow() {
@@ -136,7 +137,11 @@ func (p Planned) StepText() string {
 // ID identifies the fault in all searches of its scenario, as long as the program has the same statement in that step.
 func (p Planned) ID() string {
 	a := p.address
-	return checksum(p.Group(), a.Statement, a.Contains, a.Nth, p.Incarnation)
+	own := checksum(p.Group(), a.Statement, a.Contains, a.Nth, p.Incarnation)
+	if p.workload.after != nil {
+		return p.workload.after.ID() + pairSeparator + own
+	}
+	return own
 }
 
 // Group is equal for the faults of one row at the events of one name in one step. Even if chance changes how often a
@@ -177,7 +182,7 @@ func (pl *Plan) Faults() (all []Planned) {
 		}
 		seen := map[string]bool{}
 		for _, p := range pl.points {
-			if !fault.appliesAt(pl, p) {
+			if !pl.keep.holds(pl, p) || !fault.appliesAt(pl, p) {
 				continue
 			}
 			if fault.adjust != nil {

@@ -121,8 +121,10 @@ func TestQuickFaultsComeFirstAndPointsAndKindsTakeTurns(t *testing.T) {
 	faults := planOf(t, "", startsFirst, 0, sets("taken", "done")).Faults()
 	const taken, done = " at update jobs of jobs.state → taken", " at update jobs of jobs.state → done"
 	want := []string{
-		"crash-after-commit" + taken, "reset-before-commit" + done, "reset-after-commit" + taken, "store-outage" + done,
-		"crash-after-commit" + done, "reset-before-commit" + taken, "reset-after-commit" + done, "store-outage" + taken,
+		"crash-after-commit" + taken, "deadlock" + done, "reset-before-commit" + taken,
+		"reset-after-commit" + done, "store-outage" + taken, "second-worker-at-write" + done,
+		"crash-after-commit" + done, "deadlock" + taken, "reset-before-commit" + done,
+		"reset-after-commit" + taken, "store-outage" + done, "second-worker-at-write" + taken,
 	}
 	quick, all := names(faults, Planned.IsQuick), names(faults, func(Planned) bool { return true })
 	if !slices.Equal(quick, want) || !slices.Equal(all[:len(want)], want) || !strings.HasPrefix(all[len(all)-1], "plain-hold") {
@@ -226,7 +228,7 @@ func TestAJobGetsAQuickPauseAndQuickReadErrorsAfterItsClaim(t *testing.T) {
 		w.Call("pay.charge", "", nil)
 		sets("done")(w)
 	}).Faults()
-	got := names(faults, func(p Planned) bool { return p.IsQuick() && (p.Kind == "pause" || p.Kind == "store-error") })
+	got := names(faults, func(p Planned) bool { return p.IsQuick() && (p.Kind == "pause" || p.FaultID == "failed-read") })
 	slices.Sort(got)
 	if want := []string{"failed-read at select customers", "pause-after-call at POST /charge"}; !slices.Equal(got, want) {
 		t.Errorf("got %q, want %q", got, want)
@@ -236,12 +238,13 @@ func TestAJobGetsAQuickPauseAndQuickReadErrorsAfterItsClaim(t *testing.T) {
 func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 	pl := planOf(t, "", startsFirst, 0, sets("done"))
 	for kinds, want := range map[string]string{
-		"crash":                 "crash-after-commit",
-		"crashes":               "crash-after-commit",
-		"crash store-error":     "crash-after-commit deadlock",
-		"transient store-error": "crash-after-commit deadlock",
-		"transient crash":       "crash-after-commit crash-before-commit",
-		"transient crashes":     "crash-after-commit crash-before-commit",
+		"crash":             "crash-after-commit",
+		"crashes":           "crash-after-commit",
+		"crash store-error": "crash-after-commit deadlock",
+		"crash delay":       "crash-after-commit slow-commit",
+		"transient delay":   "crash-after-commit deadlock slow-commit",
+		"transient crash":   "crash-after-commit deadlock crash-before-commit",
+		"transient crashes": "crash-after-commit deadlock crash-before-commit",
 	} {
 		pl.scenario.Faults.Only = nil
 		for kind := range strings.FieldsSeq(kinds) {
@@ -249,7 +252,7 @@ func TestWhichFaultsOfANamedKindAreQuick(t *testing.T) {
 		}
 		var got []string
 		for _, p := range pl.Faults() {
-			if p.IsQuick() && (p.Kind == "crash" || p.FaultID == "deadlock") {
+			if p.IsQuick() && (p.Kind == "crash" || p.FaultID == "deadlock" || p.FaultID == "slow-commit") {
 				got = append(got, string(p.FaultID))
 			}
 		}

@@ -23,7 +23,6 @@ const (
 	atRead                               // a read-only call that the job causes
 	atLastRead                           // the last such call of a loop, such as the last page of a list
 	atWrite                              // a COMMIT, or a write outside a transaction
-	atStartUp                            // a committed write before a server is ready
 	inTransaction                        // an uncommitted write, which a crash would roll back
 	atRequest                            // a request from the job's client to a worker
 	atSides                              // the order of the sides of a race
@@ -45,7 +44,7 @@ func (p PointKind) String() string {
 	var names []string
 	for i, name := range []string{
 		"call", "call", "peer call", "read-only call", "read-only call",
-		"write", "write during startup", "write", "request", "sides",
+		"write", "write", "request", "sides",
 		"messages", "payment", "store read", "webhooks", "subscription", "each input", "new row", "BEGIN",
 	} {
 		if p&(1<<i) != 0 {
@@ -70,6 +69,8 @@ type Point struct {
 
 	// changesSchema is true for a statement or a commit that changes nothing but the schema.
 	changesSchema bool
+	// isStartUp is true for a query of a server that is not ready yet, which belongs to no job.
+	isStartUp bool
 
 	provenance
 	Past   pastWork
@@ -173,9 +174,6 @@ type faultParams struct {
 	Webhooks     int           // the number of deliveries that a fault at atWebhooks affects
 	ComesLate    bool          // one of them comes minutes after the last step
 }
-
-// isStartUp reports whether p is a write before its server is ready, which belongs to no job.
-func (p Point) isStartUp() bool { return p.PointKind == atStartUp }
 
 // isServed reports whether p is inside a request or webhook handler. A second worker cannot take over such work.
 func (p Point) isServed() bool { return p.InRequest || p.InDelivery }

@@ -5,10 +5,12 @@
 //     point.go defines a point, relations.go says what its worker does before and after it, and periodic.go
 //     whether it is housekeeping.
 //   - address.go says where a breakpoint finds a point again, and place.go and spelling.go what users call it.
-//   - faults.go is the fault table. fault.go defines a row, actions.go its steps, and predicates.go its conditions.
+//   - cells.go has the axes of the fault table, and faults.go its rows. fault.go defines a row,
+//     actions.go its steps, and predicates.go its conditions.
 //     requests.go, payments.go, subscriptions.go, keys.go, streams.go and incidents.go have those of their subjects.
 //     sides.go, timers.go and late_commit.go have the faults that rearrange the steps.
 //   - planned.go combines rows and points, script.go writes the steps of a run, and order.go decides which come first.
+//   - recovery.go plans the second faults, in the work that only a first one causes.
 //   - rivals.go and takeover.go decide how long an operation is held, and holds.go whether that has had its effect.
 package plan
 
@@ -32,11 +34,9 @@ import (
 // The further reasons why an operation gets no fault in a search.
 const (
 	precedesFault       = "it precedes a fault that a step places"
-	isOfStartUp         = "a server gets only a crash after each write until it is ready for the first time"
 	onlySubmits         = "it only submits a job: to test its command too, give the job `works: true`"
 	onlyPolls           = "it only polls, and also does so when there is no work"
 	isPlainRead         = "it reads no table or key, blocks until there is work, or fails by itself"
-	isNearHorizon       = "it comes in the second half of the horizon, which leaves little time to recover"
 	isLateWebhook       = "it is not duplicated or delayed, as it comes long after the last step: add an `advance` step"
 	isWebhookInAdvance  = "it is not delayed, as it comes during a long `advance` step: split that step after it"
 	followsEmptyQuery   = "it gets faults only after it has run, as the same statement has found nothing earlier in that step"
@@ -64,6 +64,8 @@ type Plan struct {
 	reasons map[int]string
 	// keyPatterns has the patterns that keyOf has seen, by the shape of their command.
 	keyPatterns map[string][]string
+	// keep selects the points that get faults. Nil selects all.
+	keep predicate
 }
 
 // New returns the plan for a workload, given the history of its run without a fault.
@@ -145,13 +147,7 @@ func (pl *Plan) operationPoints() (points []Point) {
 		if p.Kind != history.Query {
 			shape = calls.shapeOf(p)
 		}
-		if pl.isStartingUp(p.Operation) {
-			if p.PointKind != atWrite {
-				pl.reasons[p.ID] = isOfStartUp
-				continue
-			}
-			p.PointKind = atStartUp
-		}
+		p.isStartUp = pl.isStartingUp(p.Operation)
 		p.changesSchema = isSchemaChange[p.ID]
 		loop := pl.instancesOf(p)[0] + shape + pl.loopOf(p.Operation)
 		if commit := pl.commits[p.ID]; commit != nil && commit.updated != "" {
@@ -196,6 +192,16 @@ func isSimulated(op *history.Operation) bool {
 	return op.Call.ByService || op.Call.ByBuyer
 }
 
+func isCallOfProgram(op *history.Operation) bool {
+	isOfProgram := op.Sending == 0 && op.Webhook == nil && !isSimulated(op)
+	isCall := op.Kind == history.ServiceCall || op.IsRouted()
+	return isOfProgram && isCall && len(op.Names) > 0
+}
+
+func (w *Workload) isInRecovery(op *history.Operation) bool {
+	return w.isRecovery != nil && w.isRecovery(op)
+}
+
 func isStoreRead(op *history.Operation) bool {
 	changesNothing := op.Access == history.Reads || op.Access == history.Locks
 	return op.Kind == history.Query && op.Replied() && changesNothing
@@ -225,9 +231,6 @@ func (pl *Plan) searchedOperations() (all []Change) {
 		}
 	}
 	for _, op := range baseline.Operations {
-		isOfProgram := op.Sending == 0 && op.Webhook == nil && !isSimulated(op)
-		leavesProgram := op.Kind == history.ServiceCall || op.IsRouted()
-		isCall := leavesProgram && len(op.Names) > 0 && isOfProgram
 		isPoll := op.Reply.Idle && recursWithoutWork[op.ShapeWithKey()]
 		isRead := isStoreRead(op) || op.Reply.EmptyWrite
 		switch {
@@ -237,7 +240,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 			}
 		case isRead && isPoll && !pl.isInHandler(op):
 			pl.reasons[op.ID] = onlyPolls
-		case isRead, isCall:
+		case isRead, isCallOfProgram(op):
 			all = append(all, Change{Operation: op, Shape: op.Shape()})
 		}
 	}
@@ -248,7 +251,7 @@ func (pl *Plan) searchedOperations() (all []Change) {
 	isSearched := map[string]bool{}
 	return slices.DeleteFunc(all, func(c Change) bool {
 		switch {
-		case !slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker }):
+		case !pl.starts(c.Worker):
 		case pl.followsHorizon(c.Operation):
 		case pl.isOfClientJob(c.Worker):
 			pl.reasons[c.ID] = onlySubmits
@@ -256,10 +259,8 @@ func (pl *Plan) searchedOperations() (all []Change) {
 			if pl.steps[pl.begins-1].Kind != history.MarkStep { // the user knows what `since` leaves out
 				pl.reasons[c.ID] = precedesFault
 			}
-		case c.Request.Time > lastSearched && isSearched[c.Shape]:
+		case c.Request.Time > lastSearched && isSearched[c.Shape] && !pl.isInRecovery(c.Operation):
 			pl.reasons[c.ID] = isInLoop
-		case c.Request.Time > lastSearched:
-			pl.reasons[c.ID] = isNearHorizon
 		case c.BypassesBreakpoints():
 			pl.reasons[c.ID] = isUnseen
 		default:
@@ -302,6 +303,12 @@ func (pl *Plan) isInHandler(op *history.Operation) bool {
 func (pl *Plan) loopOf(op *history.Operation) string {
 	at := pl.stepOf(beginOf(op))
 	key := pl.keyOf(op)
+	if pl.isInRecovery(op) {
+		return key + " in recovery"
+	}
+	if isStoreRead(op) && pl.isStartingUp(op) {
+		return key + " at start-up"
+	}
 	if op.Kind == history.ServiceCall && at < pl.firstInput() {
 		return " before any input"
 	}
@@ -528,6 +535,16 @@ func (pl *Plan) paymentPoints() (points []Point) {
 		own.comesEarly = own.comesEarly || early > time.Hour
 	}
 	return points
+}
+
+// Unreachable returns the places of the writes that no fault can reach, although the user has not left them out.
+func (pl *Plan) Unreachable() (places []Place) {
+	for _, op := range pl.History.Operations {
+		if pl.reasons[op.ID] == isUnseen {
+			places = append(places, pl.placeOf(pl.pointAt(op)))
+		}
+	}
+	return places
 }
 
 // Omitted lists the writes, calls and reads that get no fault in a search, or not all. It returns one line per reason,

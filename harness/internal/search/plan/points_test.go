@@ -107,9 +107,9 @@ func TestWhichOperationsGetARow(t *testing.T) {
 		"a poll that finds work":            {"transient", startsFirst, afterSteps(inOrder(reads, sets("done"), waits(day), polls)), "failed-read", "[1]", ""},
 		"a poll's query in a handler":       {"transient", oneRequest, workIn{"send": {inOrder(polls, logs)}, "settle": {inOrder(waits(day), polls)}}, "failed-read", "[2]", ""},
 		"late in the first half":            {"transient", startsFirst, afterSteps(inOrder(waits(11*time.Hour), charges)), "crash-after-call", "[1]", ""},
-		"the second half of the horizon":    {"transient", startsFirst, afterSteps(inOrder(waits(12*time.Hour), charges)), "crash-after-call", "[]", isNearHorizon},
+		"the second half of the horizon":    {"transient", startsFirst, afterSteps(inOrder(waits(12*time.Hour), charges)), "crash-after-call", "[1]", ""},
 		"a server's start gets a crash":     {"transient", oneRequest, workIn{"start": {logs}, "send": {sets("done")}}, "crash-at-startup", "[1]", ""},
-		"and nothing else":                  {"transient", oneRequest, workIn{"start": {inOrder(reads, logs)}, "send": {sets("done")}}, "reset-after-commit", "[4]", isOfStartUp},
+		"and every other fault":             {"transient", oneRequest, workIn{"start": {inOrder(reads, logs)}, "send": {sets("done")}}, "reset-after-commit", "[2 4]", ""},
 		"a worker's start is work":          {"transient", startsFirst, workIn{"start": {logs}}, "reset-after-commit", "[1]", ""},
 		"a loop of writes":                  {"transient", startsFirst, afterSteps(repeats(5, logs)), "crash-after-commit", "[1 2]", isInLoop},
 		"every":                             {"{every: log}", startsFirst, afterSteps(repeats(12, logs)), "crash-after-commit", "[1 2 3 4 5 6 7 8 9 10 11 12]", ""},
@@ -152,11 +152,13 @@ func TestTheRowsOfAPoint(t *testing.T) {
 		duplicates   = "concurrent-request concurrent-request-at-second-server "
 		expiredLocks = "expired-lock expired-lock-at-second-server "
 
+		lastingErrors = "call-ignored call-throttled call-unreachable "
+
 		quickAtCall  = "transient-error call-fails-briefly call-timeout crash-after-call reset-after-call second-worker-at-call "
 		othersAtCall = sigterms + "deployment crash-before-call reset-before-call brief-network-outage brief-service-outage " +
-			"gateway-timeout html-page rate-limit slow-connect plain-hold "
+			"gateway-timeout html-page rate-limit slow-connect plain-hold unanswered-call " + lastingErrors
 		quickAtCommit  = "crash-after-commit reset-before-commit reset-after-commit store-outage "
-		othersAtCommit = sigterms + "deadlock read-only-store slow-commit plain-hold "
+		othersAtCommit = sigterms + "outage-after-commit read-only-store slow-commit plain-hold "
 	)
 	rate := func(w *worker) { w.Get("pay.rate", "{}") }
 	job := afterSteps(inOrder(waits(time.Minute), sets("taken"), reads, charges, rate, sets("done")))
@@ -167,14 +169,14 @@ func TestTheRowsOfAPoint(t *testing.T) {
 		operation     int
 		quick, others string
 	}{
-		"a job's read":         {startsFirst, job, 2, "failed-read", ""},
-		"a job's call":         {startsFirst, job, 3, quickAtCall + "pause-after-call running-worker-at-call", othersAtCall + "pause-before-change reply-after-lease"},
-		"a job's reading call": {startsFirst, job, 4, "call-fails-briefly call-timeout transient-error", sigterms + "html-page reply-after-lease"},
-		"a job's commit":       {startsFirst, job, 5, quickAtCommit, othersAtCommit + "crash-before-commit pause-before-change running-worker-at-write second-worker-at-write"},
+		"a job's read":         {startsFirst, job, 2, "failed-read", "outage-at-read"},
+		"a job's call":         {startsFirst, job, 3, quickAtCall + "pause-after-call running-worker-at-call", othersAtCall + "pause-before-change reply-after-lease slow-service slow-service-with-worker"},
+		"a job's reading call": {startsFirst, job, 4, "call-fails-briefly call-timeout transient-error", sigterms + lastingErrors + "html-page rate-limit reply-after-lease reset-before-call"},
+		"a job's commit":       {startsFirst, job, 5, quickAtCommit + "deadlock second-worker-at-write", othersAtCommit + "crash-before-commit pause-before-change running-worker-at-write"},
 		"a request":            {oneRequest, handler, 1, "duplicate-request", ""},
-		"a handler's read":     {oneRequest, handler, 2, "", "failed-read"},
+		"a handler's read":     {oneRequest, handler, 2, "", "failed-read outage-at-read"},
 		"a handler's call":     {oneRequest, handler, 3, quickAtCall + duplicates, othersAtCall + expiredLocks + "disconnect-during-call"},
-		"a handler's commit":   {oneRequest, handler, 4, quickAtCommit + duplicates, othersAtCommit + expiredLocks + "crash-after-response disconnect-before-commit"},
+		"a handler's commit":   {oneRequest, handler, 4, quickAtCommit + duplicates, othersAtCommit + expiredLocks + "deadlock crash-after-response disconnect-before-commit"},
 		"a loop's second call": {oneRun, workIn{"run": {repeats(3, charges)}}, 2, "call-fails-briefly crash-after-call error-in-batch", ""},
 	} {
 		rows := map[bool][]string{}

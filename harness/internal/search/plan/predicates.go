@@ -28,6 +28,10 @@ func keepsErrors(pl *Plan, p Point) bool {
 	return sendsKey && call.Key != nil && call.Key.KeepsErrors
 }
 
+func isStartUp(_ *Plan, p Point) bool { return p.isStartUp }
+
+func followsStartUp(_ *Plan, p Point) bool { return !p.isStartUp }
+
 func isCalled(_ *Plan, p Point) bool { return p.isCalled() }
 
 // allowsSecond reports whether starting a second worker at p is meaningful. It is false for writes in a request

@@ -76,7 +76,7 @@ func (pl *Plan) eventOf(op *history.Operation) string {
 func (pl *Plan) relate(points []*Point, reads []*history.Operation) {
 	deliveries := pl.History.Deliveries()
 	for i, p := range points {
-		if p.isStartUp() {
+		if p.isStartUp {
 			continue
 		}
 		earlier := items.Filter(points[:i], p.sharesWorkWith)
@@ -130,7 +130,7 @@ func wholeJobPoint(at PointKind, worker string) Point {
 
 // sharesWorkWith reports whether other is a write or call that p's worker makes for the job.
 func (p Point) sharesWorkWith(other *Point) bool {
-	return other.WorkerID == p.WorkerID && !other.isStartUp() && !other.isRead()
+	return other.WorkerID == p.WorkerID && !other.isStartUp && !other.isRead()
 }
 
 // lookBack sets p.Past and p.CommitsAfterPush from the worker's earlier changes and reads.

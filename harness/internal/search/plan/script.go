@@ -182,7 +182,7 @@ func (s *script) toHorizon() []scenario.Step {
 	end := &step.Settle{Horizon: search.HorizonOf()}
 	end.At = search.Faults.At
 	end.Worker, end.Jobs = supervised(s.steps)
-	return append(s.of.withEarlierFault(s.steps), scenario.Step{At: end.At, Kind: "settle", Action: end})
+	return append(s.of.withFirstFault(s.steps), scenario.Step{At: end.At, Kind: "settle", Action: end})
 }
 
 // inInjectSteps moves the steps of a fault into `inject` steps. A breakpoint always begins a new one. A mark begins
@@ -202,7 +202,7 @@ func inInjectSteps(steps []scenario.Step, p Planned) (all []scenario.Step) {
 			continue
 		}
 		if open == nil || each.Kind == "breakpoint" {
-			open = &step.Inject{At: at, Kind: text(p.Kind), Work: p.workload.workTime}
+			open = &step.Inject{At: at, Kind: text(p.Kind), Work: p.workload.workTime, IsSecond: p.workload.after != nil}
 			all = append(all, scenario.Step{At: at, Kind: "inject", Action: open})
 		}
 		if each.Kind == "breakpoint" && p.Incarnation > 1 {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"lostreply/harness/history"
+	"lostreply/harness/internal/faultkind"
 	"lostreply/harness/internal/items"
 	"lostreply/harness/internal/runner/step"
 	"lostreply/harness/scenario"
@@ -193,6 +194,10 @@ func (pl *Plan) NotesOnRaces() (notes []string) {
 	for _, r := range pl.races {
 		hasSQL := pl.steps[r.first].Kind == "sql" || pl.steps[r.second].Kind == "sql"
 		if r.first < pl.begins || hasSQL || pl.hasEmbeddedStore() { // those queries are no operations
+			continue
+		}
+		if !pl.scenario.Faults.Selects(faultkind.Race) {
+			notes = append(notes, fmt.Sprintf("without the kind race, the sides in line %d only run one after the other", r.at.Line))
 			continue
 		}
 		first := pl.dataOfSide(r.first)

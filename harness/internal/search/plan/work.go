@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"lostreply/harness/history"
-	"lostreply/harness/internal/runner/step"
 )
 
 // Work is a write or a call that the scenario's inputs have caused.
@@ -40,9 +39,8 @@ func (pl *Plan) Work() (all []Work) {
 	}
 	for _, c := range changes {
 		at := pl.stepOf(beginOf(c.Operation))
-		isStarted := slices.ContainsFunc(workersOf(pl.steps), func(w *step.Start) bool { return nameOf(w) == c.Worker })
 		switch {
-		case !isStarted, pl.isOfClientJob(c.Worker):
+		case !pl.starts(c.Worker), pl.isOfClientJob(c.Worker):
 		case isSimulated(c.Operation):
 		case at < pl.firstInput(), at < pl.since, pl.isStartingUp(c.Operation):
 		case periodic[c.ID], periodicCalls[c.Shape]:

@@ -31,8 +31,12 @@ type Workload struct {
 	lateWork time.Duration
 	// workTime is that of the run without a fault: see Plan.MeasureWork.
 	workTime time.Duration
-	// after is the fault that its steps contain, or nil: see Planned.Compensation.
-	after *Planned
+	// after is the first fault, if the workload is for planning second ones. injections are its steps, the last of which has begun
+	// after firstFaultEnd events. isRecovery selects the operations that are no iteration of an earlier loop, and may be nil.
+	after         *Planned
+	injections    []injection
+	firstFaultEnd int
+	isRecovery    func(*history.Operation) bool
 }
 
 // race is a `concurrently` step. Each side is the index of its step, which a wait for quiescence follows.
@@ -278,7 +282,7 @@ func (w *Workload) Baseline() []scenario.Step {
 
 // reversedSides is not in the fault table, as its run is the baseline for the faults of the second side.
 var reversedSides = Fault{
-	FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides, QuickAt: everywhere,
+	FaultID: "reversed-sides", Kind: faultkind.Race, At: atSides, QuickAt: atSides,
 	end:         action{write: reverseSides},
 	Description: "sides in the opposite order",
 }
@@ -290,8 +294,8 @@ func (w *Workload) Reversal() Planned {
 	return Planned{Fault: reversedSides, Point: p, workload: w, isQuick: true}
 }
 
-// WithoutInjection returns the history of a run of Reversal or Compensation, as if the file had those steps.
+// WithoutInjection returns the history of a run of Reversal, or of a first fault, with only the steps of w.
 func (w *Workload) WithoutInjection(h history.History) history.History {
-	h.Steps = items.Filter(h.Steps, func(s history.Step) bool { return s.Kind != "inject" })
+	h.Steps = items.Filter(h.Steps, func(s history.Step) bool { return s.Kind != "inject" && s.OfFault == 0 })
 	return h
 }
