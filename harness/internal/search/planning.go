@@ -36,7 +36,7 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 		all = append(all, run.Planned)
 	}
 	faults = append(faults, further...)
-	followed, pairs := x.follow(looking, x.firstsToPlan(faults))
+	followed, pairs := x.follow(looking, x.firstsToPlan(faults), true)
 	if x.lacksPlan = x.hasStopped(); x.lacksPlan {
 		return nil
 	}

@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 	"sync"
@@ -35,8 +36,8 @@ func (x *search) firstsToPlan(all []plan.Planned) []plan.Planned {
 }
 
 // follow runs some faults, and returns those runs and the faults in their recovery. The pairs do not depend on the order in which
-// the runs end.
-func (x *search) follow(ctx context.Context, firsts []plan.Planned) (runs []judged, pairs []plan.Planned) {
+// the runs end. Faults that areNamed each get all their pairs: two shards may have reached one sweep through different ones.
+func (x *search) follow(ctx context.Context, firsts []plan.Planned, areNamed bool) (runs []judged, pairs []plan.Planned) {
 	runs = make([]judged, len(firsts))
 	var running sync.WaitGroup
 	for i, first := range firsts {
@@ -49,7 +50,14 @@ func (x *search) follow(ctx context.Context, firsts []plan.Planned) (runs []judg
 	running.Wait()
 	for _, run := range runs {
 		if x.state.holdsUnderFault(run.Judgment) {
-			pairs = append(pairs, x.repertoire.SecondFaults(run.Planned, run.History, x.covered)...)
+			covered := x.covered
+			if areNamed {
+				covered = map[string]bool{}
+			}
+			pairs = append(pairs, x.repertoire.SecondFaults(run.Planned, run.History, covered)...)
+			if run.Restrictions() == 0 { // a known pair that begins with a crash must not keep a second crash from that work
+				maps.Copy(x.covered, covered)
+			}
 		} else if run.Judgment.Outcome != report.FaultNotRun && run.IsCompensated() { // each further fault would repeat that failure
 			x.state.Notes = append(x.state.Notes,
 				"no second fault follows this one, as its own run does not pass: "+x.secrets.Redact(run.String()))
@@ -93,12 +101,11 @@ func (x *search) firstsToFollow() (firsts []plan.Planned) {
 func (x *search) planRecovery(ctx context.Context) (pending []*Trial) {
 	looking, release := x.untilStopped(ctx)
 	defer release()
-	runs, pairs := x.follow(looking, x.firstsToFollow()) // a saved trial has no history, so each runs again
+	runs, pairs := x.follow(looking, x.firstsToFollow(), false) // a saved trial has no history, so each runs again
 	for _, run := range runs {
 		t := x.state.Trials[slices.IndexFunc(x.state.Trials, func(t *Trial) bool { return t.ID == run.ID() })]
 		// A program that fails only at times must not pass by its first chance, nor may a recovery stay untested in silence.
-		lacksVerdict := run.Outcome == report.FaultInconclusive || run.Outcome == report.FaultNotInjected
-		if lacksVerdict || x.state.hasNewFailure(t, run.Judgment) {
+		if run.lacksVerdict() || x.state.hasNewFailure(t, run.Judgment) {
 			x.record(t, run.attempt, run.Judgment)
 			x.failFast(x.state, t, t.Judgment)
 		}

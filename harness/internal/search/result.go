@@ -115,7 +115,7 @@ func (s *State) hasEvaluated(t *Trial, id LineID) bool {
 }
 
 // unguarded returns a note if a quick search would show none of the faults of a failure, and so would not guard its fix.
-func (s *State) unguarded() []string {
+func (s *State) unguarded() (notes []string) {
 	wider := s.Selection
 	if wider.Only = slices.Clone(wider.Only); len(wider.Only) == 0 {
 		wider.Only = []string{faultkind.Transient}
@@ -125,17 +125,27 @@ func (s *State) unguarded() []string {
 		if slices.ContainsFunc(failure.trials, func(t *Trial) bool { return t.IsQuick }) || len(s.MustFail.Titles) > 0 {
 			continue
 		}
+		single := slices.IndexFunc(failure.trials, func(t *Trial) bool {
+			_, isPair := t.Name.After()
+			return !isPair
+		})
+		if single < 0 {
+			notes = append(notes, "--quick would miss a failure that takes two faults. To guard its fix in pull requests, "+
+				"keep it as a scenario: lostreply show --scenario --fault "+failure.example.ID)
+			continue
+		}
 		isGuarded = false
-		for _, name := range []string{faultkind.Transient, failure.example.Kind} {
+		for _, name := range []string{faultkind.Transient, failure.trials[single].Kind} {
 			if !slices.Contains(wider.Only, name) {
 				wider.Only = append(wider.Only, name)
 			}
 		}
 	}
 	if isGuarded {
-		return nil
+		return notes
 	}
-	return []string{"--quick would miss a failure. To guard its fix in pull requests, name its kind beside transient: " + wider.String()}
+	return append(notes,
+		"--quick would miss a failure. To guard its fix in pull requests, name its kind beside transient: "+wider.String())
 }
 
 // otherOutcomes counts the passed runs that have ended with another outcome of `any` than the run without a fault,

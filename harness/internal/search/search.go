@@ -218,9 +218,9 @@ func (x *search) execute(ctx context.Context) {
 	x.shareStarts(looking, len(pending))
 	x.sparesTimers = true
 	defer x.endSharing()
-	x.runFaults(ctx, pending)
+	x.runFaults(ctx, func() []*Trial { return pending })
 	if x.followsRecovery() && len(x.state.with(report.FaultNotRun)) == 0 && !x.hasStopped() {
-		x.runFaults(ctx, x.planRecovery(ctx))
+		x.runFaults(ctx, func() []*Trial { return x.planRecovery(ctx) })
 	}
 	hasRun := func(t *Trial) bool { return t.Outcome != report.FaultNotRun }
 	if errors.Is(context.Cause(ctx), errTimeIsOver) && len(pending) > 0 && !slices.ContainsFunc(pending, hasRun) {

@@ -181,10 +181,10 @@ func (x *search) endSharing() {
 	x.sharing = sharing{}
 }
 
-// runFaults runs some trials. If restored runs turn out to differ from cold ones, it runs theirs again.
-func (x *search) runFaults(ctx context.Context, pending []*Trial) {
+// runFaults runs the trials that pending returns. If restored runs turn out to differ from cold ones, it runs theirs again.
+func (x *search) runFaults(ctx context.Context, pending func() []*Trial) {
 	wasOn := x.sharing.isOn
-	x.runAll(ctx, x.failuresFirst(pending))
+	x.runAll(ctx, x.failuresFirst(pending()))
 	if wasOn && !x.sharing.isOn {
 		x.runAll(ctx, x.state.with(report.FaultNotRun))
 	}

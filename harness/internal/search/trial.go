@@ -98,7 +98,7 @@ func (x *search) runOnceWith(ctx context.Context, fault plan.Planned, starts *pr
 	x.mutex.Unlock()
 	outcome := x.outcomeOf(run.Result, x.state.FirstExpected, fault.Review(run.History))
 	outcome.LacksTimers, outcome.IsRestored = settleOf(s).LacksTimers, len(run.measures.Images.Workers) > 0
-	if x.state.holdsUnderFault(outcome) && !x.options.Quick {
+	if x.state.holdsUnderFault(outcome) { // also under --quick, as --continue may follow it
 		outcome.NewWork = x.repertoire.NewWork(fault, run.History)
 	}
 	if outcome.Outcome != report.FaultPassed {

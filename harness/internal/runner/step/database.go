@@ -17,7 +17,8 @@ type Database struct {
 	Name   yaml.Text     `key:"name" doc:"The database, redis, or a broker. Default: the only one."`
 	Action string        `key:"do,required" enum:"crash,restart,detach,promote" doc:"crash: kill the server; restart: start it again; promote: crash it, and let its standby take over; detach: the standby gets no new commits, so promote loses them."`
 
-	noun string // how a story calls the server
+	noun         string // how a story calls the server
+	losesCommits bool
 }
 
 // Traits returns the step's properties.
@@ -30,6 +31,9 @@ func (*Database) Doc() string {
 
 // StoryText says what happens to the server.
 func (s *Database) StoryText() string {
+	if s.losesCommits {
+		return s.noun + "'s standby takes over, and lacks the last commits"
+	}
 	return s.noun + map[string]string{
 		"crash":   " crashes",
 		"restart": " starts again",
@@ -66,7 +70,7 @@ func (s *Database) Plan(p *scenario.Plan) {
 		p.Problemf(s.At, "%s: the standby of database %s has already taken over, and there is "+
 			"no other", s.Action, name)
 	case s.Action == "promote":
-		earlier.promoted[name] = true
+		earlier.promoted[name], s.losesCommits = true, earlier.detached[name] != nil
 		delete(earlier.detached, name)
 	case earlier.detached[name] != nil:
 		p.Problemf(s.At, "detach: the standby of database %s is already detached", name)

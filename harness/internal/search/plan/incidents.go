@@ -140,8 +140,11 @@ func (s *script) callAt(p Point) yaml.Text {
 // allowsSilence is false if the scenario says that its programs have no timeouts.
 func allowsSilence(pl *Plan, _ Point) bool { return !pl.scenario.Faults.Skips(faultkind.NoReply) }
 
-// mayBeSlow leaves out the calls in a handler, whose client would time out.
-func mayBeSlow(pl *Plan, p Point) bool { return p.Call != nil && speaksHTTP(pl, p) && !p.isAwaited() }
+// mayBeSlow leaves out the calls in a handler, whose client would time out. The first slow call may get no reply.
+func mayBeSlow(pl *Plan, p Point) bool {
+	isInJob := p.Call != nil && !p.isAwaited()
+	return isInJob && speaksHTTP(pl, p) && allowsSilence(pl, p)
+}
 
 func slowDown(s *script, p Point) {
 	s.add("slow", &step.Slow{HeldEvent: held(p), Of: s.callAt(p), For: s.of.scenario.Faults.LastsFor()})

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -156,12 +157,12 @@ func (p Planned) IsCompensated() bool {
 }
 
 // SecondFaults returns the faults in the recovery that the run h of a first fault shows. It leaves out the work that is in covered,
-// and adds the rest there. A compensation always gets its faults.
+// and adds the rest there.
 func (r *Repertoire) SecondFaults(first Planned, h history.History, covered map[string]bool) (pairs []Planned) {
 	w := first.workloadAfter()
 	pieces := map[int]piece{}
 	for _, each := range r.recoveryIn(first, h) {
-		if !covered[each.key] || first.IsCompensated() {
+		if !covered[each.key] {
 			pieces[each.ID] = each
 		}
 	}
@@ -247,10 +248,13 @@ func (p Planned) WithEarlier() []Planned {
 // pairSeparator joins the IDs of the two faults of a run.
 const pairSeparator = "+"
 
+// repeatNumber tells the faults of one name apart.
+var repeatNumber = regexp.MustCompile(`; \d+$`)
+
 // FirstOf returns the name or the ID of the first fault, given those of a pair. It returns false for any other word.
 func FirstOf(pair string) (first string, isPair bool) {
 	if _, name, isPair := strings.Cut(pair, known.After); isPair {
-		return name, true
+		return repeatNumber.ReplaceAllString(name, ""), true
 	}
 	first, second, isPair := strings.Cut(pair, pairSeparator)
 	return first, isPair && len(first) == len(second)
