@@ -72,7 +72,9 @@ func (s *Search) Skips(kind string) bool {
 
 // SelectsTransient reports whether the search injects any transient kind.
 func (s *Search) SelectsTransient() bool {
-	return slices.ContainsFunc(faultkind.Table, func(k faultkind.Kind) bool { return faultkind.IsTransient(k.Name) && s.Selects(k.Name) })
+	return slices.ContainsFunc(faultkind.Table, func(k faultkind.Kind) bool {
+		return faultkind.IsTransient(k.Name) && s.Selects(k.Name)
+	})
 }
 
 // Selects reports whether the search injects a kind of fault.

@@ -274,7 +274,8 @@ var fault = table{"fault", "A row for each injected fault. A run has two if the 
 }, func(r Run) (rows [][]any) {
 	for _, f := range r.Faults {
 		worker := orNull(r.ownName(f.Worker))
-		rows = append(rows, []any{f.Kind, worker, orNull(f.Event), orNull(f.Phase), repeatsAfter(f.Kind, r.History.OfFault(f.Number))})
+		repeats := repeatsAfter(f.Kind, r.History.OfFault(f.Number))
+		rows = append(rows, []any{f.Kind, worker, orNull(f.Event), orNull(f.Phase), repeats})
 	}
 	return rows
 }}

@@ -27,7 +27,8 @@ func (t *Trial) fault() string {
 // goes by its second fault, since a change of the code may let another one show that work first.
 func (t *Trial) owns(e known.Entry) bool {
 	_, isPair := t.Name.After()
-	return e.Fault == t.fault() || isPair && known.ParseFault(e.Fault).Second() == t.Name.Second() || slices.Contains(t.MovedFrom, e.Fault)
+	hasSameSecond := isPair && known.ParseFault(e.Fault).Second() == t.Name.Second()
+	return e.Fault == t.fault() || hasSameSecond || slices.Contains(t.MovedFrom, e.Fault)
 }
 
 // entriesFor returns the known entries that cover a failure of a trial or of the baseline. What still fails without any

@@ -48,7 +48,8 @@ func (x *search) plan(ctx context.Context, workload *plan.Workload) (pending []*
 	x.state.followKnown(inPlanOrder(trials))
 	x.state.markKnownAsQuick(inPlanOrder(trials))
 	selected := x.selectFrom(all, trials)
-	for _, run := range append(runs, followed...) { // what planning has shown counts at once, or --time and --continue could lose it
+	// What planning has shown counts at once, or --time and --continue could lose it.
+	for _, run := range append(runs, followed...) {
 		if slices.ContainsFunc(selected, func(f plan.Planned) bool { return f.ID() == run.ID() }) && !x.options.DryRun {
 			t := trials[run.ID()]
 			t.Judgment, x.runs[t] = run.Judgment, run.attempt
@@ -77,7 +78,8 @@ func (x *search) describe(pl *plan.Plan) {
 }
 
 func (x *search) addProblem(text string, context ...string) {
-	x.state.Problems = append(x.state.Problems, report.Entry{Kind: report.Inconclusive, At: x.state.At, Text: text, Context: context})
+	x.state.Problems = append(x.state.Problems,
+		report.Entry{Kind: report.Inconclusive, At: x.state.At, Text: text, Context: context})
 }
 
 // notePartialPlan is for a cancelled planning run. The faults that follow it are missing, while --continue may have its pass.

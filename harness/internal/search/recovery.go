@@ -58,7 +58,7 @@ func (x *search) follow(ctx context.Context, firsts []plan.Planned, areNamed boo
 			if run.Restrictions() == 0 { // a known pair that begins with a crash must not keep a second crash from that work
 				maps.Copy(x.covered, covered)
 			}
-		} else if run.Judgment.Outcome != report.FaultNotRun && run.IsCompensated() { // each further fault would repeat that failure
+		} else if run.Judgment.Outcome != report.FaultNotRun && run.IsCompensated() { // each pair would repeat that failure
 			x.state.Notes = append(x.state.Notes,
 				"no second fault follows this one, as its own run does not pass: "+x.secrets.Redact(run.String()))
 		}

@@ -13,8 +13,8 @@
 //   - explain.go and story.go explain a failing run.
 //   - ordinary.go runs a scenario that does not search, and later.go finds out whether that has only checked too early.
 //
-// A plan.Planned is a fault at a point. Its [Trial] is what the state keeps of it. Each of its runs is an attempt, and a [Judgment]
-// is what those have shown.
+// A plan.Planned is a fault at a point. Its [Trial] is what the state keeps of it. Each of its runs is an attempt,
+// and a [Judgment] is what those have shown.
 package search
 
 import (

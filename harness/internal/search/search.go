@@ -41,8 +41,8 @@ type search struct {
 	canLocate atomic.Bool
 	warmUp    runner.WarmUp
 	planned   map[*Trial]plan.Planned
-	// repertoire is that of the baseline, and covered has the keys of the new work that has got second faults. wanted names the faults
-	// that must be planned, although the search would not have got to them.
+	// repertoire is that of the baseline, and covered has the keys of the new work that has got second faults. wanted
+	// names the faults that must be planned, although the search would not have got to them.
 	repertoire *plan.Repertoire
 	covered    map[string]bool
 	wanted     []string

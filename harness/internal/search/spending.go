@@ -63,7 +63,8 @@ func (s spending) lines(subject string) []string {
 		busiest := largest(s.wakes, func(a, b timerOf) int {
 			return cmp.Or(cmp.Compare(a.program, b.program), cmp.Compare(a.length, b.length))
 		})
-		costs += fmt.Sprintf(", and the %s timer of %s (%d times)", yaml.DurationText(busiest.length), busiest.program, s.wakes[busiest]/s.runs)
+		costs += fmt.Sprintf(", and the %s timer of %s (%d times)",
+			yaml.DurationText(busiest.length), busiest.program, s.wakes[busiest]/s.runs)
 	}
 	switch max(starts, work, s.timers) {
 	case s.timers:
@@ -79,7 +80,8 @@ func (s spending) lines(subject string) []string {
 
 // largest returns the key with the largest value. Of several, it is the first in the given order.
 func largest[K comparable, V cmp.Ordered](values map[K]V, order func(a, b K) int) K {
-	return slices.MaxFunc(slices.SortedFunc(maps.Keys(values), order), func(a, b K) int { return cmp.Compare(values[a], values[b]) })
+	keys := slices.SortedFunc(maps.Keys(values), order)
+	return slices.MaxFunc(keys, func(a, b K) int { return cmp.Compare(values[a], values[b]) })
 }
 
 // noteSpending adds the lines for --dry-run, and for a search that has taken long.

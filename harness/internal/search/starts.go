@@ -23,8 +23,9 @@ type Starts int
 const (
 	// StartsByCost restores them if the search is long enough to win back the two runs that this takes.
 	StartsByCost Starts = iota
-	// StartsCold never restores them, and StartsRestored does so in any search.
+	// StartsCold never restores them.
 	StartsCold
+	// StartsRestored does so in any search.
 	StartsRestored
 )
 
@@ -100,7 +101,8 @@ func (x *search) whyUnlikeBaseline(restored report.Result, measures fixture.Meas
 	for _, counts := range [][2]map[string]int{
 		{x.baselineMeasures.Lifecycle, measures.Lifecycle}, {activityOf(x.baseline.History), activityOf(restored.History)},
 	} {
-		for _, what := range slices.Sorted(slices.Values(slices.AppendSeq(slices.Collect(maps.Keys(counts[0])), maps.Keys(counts[1])))) {
+		either := slices.AppendSeq(slices.Collect(maps.Keys(counts[0])), maps.Keys(counts[1]))
+		for _, what := range slices.Sorted(slices.Values(either)) {
 			if counts[0][what] != counts[1][what] {
 				return fmt.Sprintf("%s%s %d times, and not %d", prefix, what, counts[1][what], counts[0][what])
 			}
@@ -126,7 +128,8 @@ func activityOf(h history.History) map[string]int {
 
 // failsLike reports whether two runs have the same outcome, and fail in the same lines.
 func (r Judgment) failsLike(other Judgment) bool {
-	return r.Outcome == other.Outcome && slices.EqualFunc(r.Failures, other.Failures, func(a, b Failure) bool { return a.Line == b.Line })
+	return r.Outcome == other.Outcome &&
+		slices.EqualFunc(r.Failures, other.Failures, func(a, b Failure) bool { return a.Line == b.Line })
 }
 
 // runRestored is like runOnceWith, but restores the programs if the search does so. It falls back on a cold run if the restored
@@ -160,7 +163,8 @@ func (x *search) runRestored(ctx context.Context, fault plan.Planned, t *Trial) 
 func (x *search) needsColdRun(t *Trial, r Judgment) bool {
 	x.mutex.Lock()
 	defer x.mutex.Unlock()
-	return r.IsRestored && slices.ContainsFunc(r.Failures, func(f Failure) bool { return !x.sharing.seenCold[x.state.kindOf(t, f)] })
+	return r.IsRestored &&
+		slices.ContainsFunc(r.Failures, func(f Failure) bool { return !x.sharing.seenCold[x.state.kindOf(t, f)] })
 }
 
 func (s *State) kindOf(t *Trial, f Failure) failureKind {

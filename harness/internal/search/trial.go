@@ -18,8 +18,8 @@ import (
 
 // This file injects one fault, which may take several runs.
 
-// run injects one fault until State.decide has its outcome, and returns the attempt that explains it. The caller must have acquired
-// a slot.
+// run injects one fault until State.decide has its outcome, and returns the attempt that explains it. The caller must
+// have acquired a slot.
 func (x *search) run(ctx context.Context, fault plan.Planned) (shown attempt, outcome Judgment) {
 	trial := x.trialOf(fault)
 	for last := (Judgment{}); ; {
@@ -86,7 +86,8 @@ func (s *State) combine(t *Trial, first, further Judgment) (_ Judgment, showsFur
 // runOnceWith makes one run of a fault. If starts is nil, its programs start cold.
 func (x *search) runOnceWith(ctx context.Context, fault plan.Planned, starts *prepare.Starts) (attempt, Judgment) {
 	run := attempt{Planned: fault}
-	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true, Starts: prepare.SharedStarts{Starts: starts}, Measured: &run.measures}
+	hooks := runner.Hooks{KeepSecrets: true, KeepOutput: true, Measured: &run.measures}
+	hooks.Starts.Starts = starts
 	s := x.scenarioOf(fault.Steps())
 	settleOf(s).NeedOf = func(line check.Line) step.Need { return x.needOf(fault, line) }
 	run.Result = x.executor.run(ctx, s, hooks)

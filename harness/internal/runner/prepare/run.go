@@ -71,7 +71,8 @@ func (shared *Shared) Begin(ctx context.Context, s *scenario.Scenario, starts Sh
 	var slot int
 	slot, r.freeSlot = shared.clocks.TakeSlot()
 	// A sandbox may show only the directories that were there before it.
-	r.Sandbox, err = shared.openSandbox(ctx, s.System, sandbox.Options{Below: r.SetupFiles, Starts: starts.use(), Scratch: r.Scratch})
+	r.Sandbox, err = shared.openSandbox(ctx, s.System,
+		sandbox.Options{Below: r.SetupFiles, Starts: starts.use(), Scratch: r.Scratch})
 	if err == nil {
 		r.Time, err = shared.newTimeline(ctx, s, slot)
 	}

@@ -10,7 +10,8 @@ import (
 	"lostreply/harness/scenario/yaml"
 )
 
-// Slow is the step that makes a held call and the later ones take most of the time that their caller allows. Only a search has it.
+// Slow is the step that makes a held call and the later ones take most of the time that their caller allows.
+// Only a search has it.
 type Slow struct {
 	HeldEvent
 	// Of is a service, or one of its calls.
@@ -26,5 +27,6 @@ func (s *Slow) StoryText() string { return s.Of.Value + " is slow for a while" }
 
 // Do begins the slowness, and does not wait for the held call.
 func (s *Slow) Do(ctx context.Context, fx *fixture.Fixture) ([]report.Entry, error) {
-	return nil, fx.Faults.Apply(ctx, s.breakpoint, fx.BeginSlowness(s.Of.Value, s.For, fx.Faults.HeldEvent(s.breakpoint).Operation))
+	held := fx.Faults.HeldEvent(s.breakpoint).Operation
+	return nil, fx.Faults.Apply(ctx, s.breakpoint, fx.BeginSlowness(s.Of.Value, s.For, held))
 }

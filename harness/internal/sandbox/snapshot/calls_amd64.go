@@ -50,8 +50,9 @@ var inwardCalls = func() map[uint64]rule {
 			return r.isCache(r.pathIn(c, 0, false)) && r.isCache(r.pathIn(c, 1, false))
 		},
 
-		unix.SYS_WRITE:     (*recording).writes,
-		unix.SYS_FCNTL:     argumentIn(1, unix.F_GETFD, unix.F_SETFD, unix.F_GETFL, unix.F_SETFL, unix.F_DUPFD, unix.F_DUPFD_CLOEXEC),
+		unix.SYS_WRITE: (*recording).writes,
+		unix.SYS_FCNTL: argumentIn(1, unix.F_GETFD, unix.F_SETFD, unix.F_GETFL, unix.F_SETFL,
+			unix.F_DUPFD, unix.F_DUPFD_CLOEXEC),
 		unix.SYS_IOCTL:     argumentIn(1, unix.TCGETS, unix.TCGETS2, unix.TIOCGWINSZ, closeOnExec, keepOnExec, setNonblocking),
 		unix.SYS_EPOLL_CTL: func(r *recording, c systemCall) bool { return r.isOwn(c.fd(2)) },
 

@@ -141,7 +141,8 @@ func (o *reopener) reopen(d descriptor) (parked uint64, err error) {
 	case d.path == "anon_inode:[eventfd]":
 		o.add(unix.SYS_EVENTFD2, number(valueIn(d.info, "eventfd-count"), 16),
 			number(valueIn(d.info, "eventfd-semaphore"), 10)*unix.EFD_SEMAPHORE)
-	case strings.HasPrefix(d.path, "pipe:") && !slices.ContainsFunc(o.inherited, func(i descriptor) bool { return i.path == d.path }):
+	case strings.HasPrefix(d.path, "pipe:") &&
+		!slices.ContainsFunc(o.inherited, func(i descriptor) bool { return i.path == d.path }):
 		err = o.reopenPipe(d)
 		return o.ends[end{d.inode, d.access()}], err
 	case d.kind == unix.S_IFSOCK && own != nil:
@@ -208,7 +209,8 @@ func (o *reopener) watchAgain(all []descriptor) error {
 			if !strings.Contains(line, fmt.Sprintf("ino:%x ", descriptorOf(o.pid, fd).inode)) {
 				return errors.New("it watches a descriptor that it has closed")
 			}
-			o.script = append(o.script, newCall(unix.SYS_EPOLL_CTL, uint64(d.fd), unix.EPOLL_CTL_ADD, uint64(fd)).with(3, encode(watch)))
+			add := newCall(unix.SYS_EPOLL_CTL, uint64(d.fd), unix.EPOLL_CTL_ADD, uint64(fd))
+			o.script = append(o.script, add.with(3, encode(watch)))
 		}
 	}
 	return nil

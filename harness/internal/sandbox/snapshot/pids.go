@@ -15,7 +15,10 @@ import (
 // tracer asks process 1.
 
 // The run that records takes its IDs from FirstPID on. All others begin at EndPID or above, which keeps those IDs free.
-const FirstPID, EndPID = 1000, 5000
+const (
+	FirstPID = 1000
+	EndPID   = 5000
+)
 
 // LastPIDFile has the ID after which the kernel looks for a free one, in the PID namespace of the process that uses it.
 const LastPIDFile = "/proc/sys/kernel/ns_last_pid"
@@ -58,7 +61,8 @@ func ServePIDs(socket *os.File) {
 // withPID calls create, which makes one process or thread in the sandbox. That gets the given ID, unless another is faster.
 func withPID(server *os.File, id int, create func()) error {
 	ask := func(request any) error {
-		return errors.Join(binary.Write(server, binary.NativeEndian, request), binary.Read(server, binary.NativeEndian, new(byte)))
+		return errors.Join(binary.Write(server, binary.NativeEndian, request),
+			binary.Read(server, binary.NativeEndian, new(byte)))
 	}
 	err := ask(int32(id))
 	create()

@@ -112,7 +112,9 @@ func (s *session) withClock(general script) (own script) {
 
 func (s *session) addThread(main puppet, id int, exitWord uint64) (added puppet, err error) {
 	added = main
-	steerErr := withPID(s.pids, id, func() { added.tid, err = main.run(script{newCall(unix.SYS_CLONE, threadFlags, 0, 0, exitWord)}) })
+	steerErr := withPID(s.pids, id, func() {
+		added.tid, err = main.run(script{newCall(unix.SYS_CLONE, threadFlags, 0, 0, exitWord)})
+	})
 	if err = errors.Join(steerErr, err); err != nil {
 		return added, err
 	}

@@ -128,7 +128,8 @@ func (p puppet) resume(request func(tid, signal int) error, signal unix.Signal) 
 func (p puppet) step(instruction uint64, c call) error {
 	const syscallStop = unix.SIGTRAP | 0x80
 	r, stops := p.base, 1
-	r.Rdi, r.Rsi, r.Rdx, r.R10, r.R8, r.R9 = c.Arguments[0], c.Arguments[1], c.Arguments[2], c.Arguments[3], c.Arguments[4], c.Arguments[5]
+	r.Rdi, r.Rsi, r.Rdx = c.Arguments[0], c.Arguments[1], c.Arguments[2]
+	r.R10, r.R8, r.R9 = c.Arguments[3], c.Arguments[4], c.Arguments[5]
 	if r.Orig_rax = c.Number; instruction != 0 {
 		r.Rip, r.Rax, r.Orig_rax, stops = instruction, c.Number, noCall, 2
 	}

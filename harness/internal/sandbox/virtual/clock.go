@@ -257,7 +257,8 @@ func (c *Clock) sendWith(request command, text []byte, fds ...int) <-chan reply 
 	if len(fds) > 0 {
 		rights = unix.UnixRights(fds...)
 	}
-	_, _, _ = c.control.WriteMsgUnix(append(encode(request), text...), rights, nil) // if the tracer has ended, receive notices that
+	// If the tracer has ended, receive notices that.
+	_, _, _ = c.control.WriteMsgUnix(append(encode(request), text...), rights, nil)
 	return answered
 }
 

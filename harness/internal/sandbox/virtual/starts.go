@@ -32,7 +32,8 @@ func (c *Clock) EndStarts() (report snapshot.Report) {
 
 // TrapStarts installs the seccomp filter for Clock.FollowStarts, for the calling thread and its descendants. Call it after Join.
 func TrapStarts() error {
-	return install(filterOf(map[uint64]int{unix.SYS_CLONE: 0, unix.SYS_CLONE3: 0, sysFork: 0, sysVfork: 0, unix.SYS_GETRANDOM: 0}))
+	calls := map[uint64]int{unix.SYS_CLONE: 0, unix.SYS_CLONE3: 0, sysFork: 0, sysVfork: 0, unix.SYS_GETRANDOM: 0}
+	return install(filterOf(calls))
 }
 
 func (tr *tracer) followStarts(c received) {

@@ -55,6 +55,8 @@ var (
 	unavailable     = action{write: refuse}
 	errorIsKept     = fail(http.StatusInternalServerError)
 	readFails       = failQuery(func(p Point) string { return p.Store.ReadFails })
+	deadlocked      = failQuery(func(p Point) string { return p.Store.Deadlock })
+	writeIsRefused  = failQuery(func(p Point) string { return p.Store.ReadOnly })
 	oneOfBatchFails = failQuery(func(Point) string { return history.OneOfBatch })
 )
 

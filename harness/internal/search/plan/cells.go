@@ -173,6 +173,8 @@ var quickCells = oneOf{
 	allOf{delays, once, oneOf{allOf{anyCall, runningInstance}, allOf{anyCall | atWrite, startingInstance}}},
 }
 
+const tooMany = http.StatusTooManyRequests
+
 // effects has what each harm does once, and while it lasts.
 var effects = [harms]struct {
 	kind  string
@@ -184,12 +186,12 @@ var effects = [harms]struct {
 	terminates:        {kind: faultkind.SIGTERM, needs: keepsRunning, end: terminated},
 	resets:            {kind: faultkind.LostReply, end: severed, lasts: step.Outage{Unreachable: true}},
 	fails:             {kind: faultkind.ServiceError, needs: takesErrors, end: action{write: refuse}},
-	throttles:         {faultkind.ServiceError, speaksHTTP, fail(http.StatusTooManyRequests), step.Outage{Status: http.StatusTooManyRequests}},
+	throttles:         {faultkind.ServiceError, speaksHTTP, fail(tooMany), step.Outage{Status: tooMany}},
 	timesOutAtGateway: {kind: faultkind.LostReply, needs: speaksHTTP, end: fail(http.StatusGatewayTimeout)},
 	garbles:           {kind: faultkind.MalformedReply, end: fail(http.StatusOK)},
-	deadlocks:         {kind: faultkind.StoreError, needs: mayDeadlock, end: failQuery(func(p Point) string { return p.Store.Deadlock })},
+	deadlocks:         {kind: faultkind.StoreError, needs: mayDeadlock, end: deadlocked},
 	timesOutAtLock:    {kind: faultkind.StoreError, needs: mayTimeOut, end: action{write: failWithLockTimeout}},
-	refusesWrites:     {"", mayBeReadOnly, failQuery(func(p Point) string { return p.Store.ReadOnly }), step.Outage{ReadOnly: true}},
+	refusesWrites:     {needs: mayBeReadOnly, end: writeIsRefused, lasts: step.Outage{ReadOnly: true}},
 	silences:          {kind: faultkind.NoReply, end: blackholed, lasts: step.Outage{Silent: true}},
 	delays:            {kind: faultkind.Delay, end: released},
 	pauses:            {kind: faultkind.Pause, end: released},

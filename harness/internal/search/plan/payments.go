@@ -90,8 +90,8 @@ func isFirstCall(pl *Plan, p Point) bool {
 	return !slices.ContainsFunc(pl.Changes, isEarlier)
 }
 
-// mayBeRejected selects the first call to each endpoint, and the second if a word tells it from the others. That one shows harm to
-// the earlier items of a batch.
+// mayBeRejected selects the first call to each endpoint, and the second if a word tells it from the others. That one
+// shows harm to the earlier items of a batch.
 func mayBeRejected(pl *Plan, p Point) bool {
 	earlier := items.Filter(pl.Changes, func(other Point) bool { return other.Event == p.Event && other.ID < p.ID })
 	if len(earlier) == 1 {

@@ -39,7 +39,7 @@ func (pl *Plan) Repertoire() *Repertoire {
 	return r
 }
 
-// piece is an operation with what identifies its work in any run: the program, the statement or call, and the states that it saves.
+// piece is an operation with a key for its work in any run: the program, the statement or call, and the states that it saves.
 type piece struct {
 	*history.Operation
 	key   string
@@ -143,7 +143,7 @@ func (f Fault) allows(second Fault) bool {
 	return faultkind.IsTransient(second.Kind) && second.rival != otherSide && f.Restrictions()&second.Restrictions() == 0
 }
 
-// Restrictions has a bit for each sort of second fault that f rules out. Of several that show the same work, the lowest is the best.
+// Restrictions has a bit for each sort of second fault that f rules out. The lowest value leaves most.
 func (f Fault) Restrictions() int {
 	mayForceRepeat := faultkind.Of(f.Kind).Loss != faultkind.LosesNothing
 	isLasting := f.cell.is(lasting) || f.lasts || f.passesTime
@@ -156,8 +156,8 @@ func (p Planned) IsCompensated() bool {
 	return isOfWholeJob && !faultkind.IsTransient(p.Kind)
 }
 
-// SecondFaults returns the faults in the recovery that the run h of a first fault shows. It leaves out the work that is in covered,
-// and adds the rest there.
+// SecondFaults returns the faults in the recovery that the run h of a first fault shows. It leaves out the work that is
+// in covered, and adds the rest there.
 func (r *Repertoire) SecondFaults(first Planned, h history.History, covered map[string]bool) (pairs []Planned) {
 	w := first.workloadAfter()
 	pieces := map[int]piece{}

@@ -31,8 +31,8 @@ type Workload struct {
 	lateWork time.Duration
 	// workTime is that of the run without a fault: see Plan.MeasureWork.
 	workTime time.Duration
-	// after is the first fault, if the workload is for planning second ones. injections are its steps, the last of which has begun
-	// after firstFaultEnd events. isRecovery selects the operations that are no iteration of an earlier loop, and may be nil.
+	// after is the first fault, if the workload is for planning second ones. injections are its steps, the last of which
+	// has begun after firstFaultEnd events. isRecovery selects the operations that begin a new loop, and may be nil.
 	after         *Planned
 	injections    []injection
 	firstFaultEnd int

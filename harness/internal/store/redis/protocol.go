@@ -57,6 +57,9 @@ func (r *protocol) Request(data []byte) (proxy.Request, int, error) {
 	name := strings.ToLower(string(arguments.next()))
 	req := r.parseCommand(name, arguments)
 	r.ticker.noteCommand()
+	if name == "client" && strings.EqualFold(string(arguments.next()), "tracking") { // an expired key invalidates its cache
+		r.ticker.hurry(true)
+	}
 	if r.transaction != nil {
 		r.transaction.Values += string(command)
 	} else {
@@ -112,9 +115,6 @@ func (r *protocol) parseCommand(name string, arguments wordReader) proxy.Request
 	}
 	req.Item = history.Truncate(first, proxy.MaxDetail) // the ellipsis lets reports mask a part of a secret
 	afterFirst := arguments
-	if name == "client" && strings.EqualFold(string(first), "tracking") { // an expired key invalidates the client's cache
-		r.ticker.hurry(true)
-	}
 	switch {
 	case kind == noEvent:
 		req.NoEvent = true
