@@ -148,7 +148,7 @@ type Step struct {
 	Transactions map[string]int `json:"transactions,omitempty"`
 	// OfFault is 1 or 2 if the step belongs to the first or the second fault of a search. Lasted is then its length.
 	OfFault int           `json:"of_fault,omitempty"`
-	Lasted  time.Duration `json:"lasted,omitempty"`
+	Lasted  time.Duration `json:"lasted_ns,omitempty"`
 }
 
 // OfFault returns the history without the steps of the other fault of its run.
