@@ -50,8 +50,12 @@ type failureKind struct {
 // shareStarts records the starts of the programs, and turns them on if a run that restores them matches the baseline.
 func (x *search) shareStarts(ctx context.Context, runs int) {
 	isWorthwhile := runs >= minRestoredRuns && x.canLocate.Load()
-	if runs == 0 || x.options.Starts == StartsCold || x.options.Starts == StartsByCost && !isWorthwhile ||
-		x.baseline.History.RealTime || x.start.IsZero() {
+	isWanted := x.options.Starts == StartsRestored
+	if x.options.Starts == StartsByCost {
+		isWanted = isWorthwhile
+	}
+	hasFixedClock := !x.baseline.History.RealTime && !x.start.IsZero()
+	if runs == 0 || !isWanted || !hasFixedClock {
 		return
 	}
 	starts, err := x.executor.NewStarts()

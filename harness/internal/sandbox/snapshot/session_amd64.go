@@ -110,7 +110,11 @@ func (s *session) Exit(pid int) { delete(s.processes, pid) }
 
 func (s *session) Follows(pid int) bool {
 	p := s.processes[pid]
-	return p != nil && (p.isNew || p.recording != nil || s.Records && p.image != nil)
+	if p == nil {
+		return false
+	}
+	mayForkFromImage := s.Records && p.image != nil
+	return p.isNew || p.recording != nil || mayForkFromImage
 }
 
 func (s *session) IsRecording(pid int) bool {
